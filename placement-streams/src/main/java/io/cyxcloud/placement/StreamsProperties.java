@@ -27,8 +27,11 @@ final class StreamsProperties {
     /** That fold. */
     private static final int THREADS = 2;
 
-    /** So often derived events become visible. */
-    private static final int COMMIT_INTERVAL_MS = 200;
+    /**
+     * So often derived events become visible. Chunk partitions get them all at once, and commands
+     * wait while they are folded; at half of this the transactions cost what that saves.
+     */
+    private static final int COMMIT_INTERVAL_MS = 100;
 
     /** Of the session timeout: so many heartbeats may be lost. */
     private static final int HEARTBEATS_PER_SESSION = 6;
@@ -46,8 +49,8 @@ final class StreamsProperties {
     /** A broker that does not answer is given up for another one. */
     private static final int REQUEST_TIMEOUT_MS = 3_000;
 
-    /** Rows of chunks being written: about 1.5 KiB each, let go at each commit. */
-    private static final long CHUNK_ROWS_CACHED_BYTES = 8L << 20;
+    /** Holds what a transaction has for a partition: each further batch is a further request. */
+    private static final int BATCH_BYTES = 64 << 10;
 
     /** Inline objects have up to 16 KiB: 500 of them are 8 MiB a partition. */
     private static final int RECORDS_BUFFERED_PER_PARTITION = 500;
@@ -75,6 +78,7 @@ final class StreamsProperties {
         p.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, COMMIT_INTERVAL_MS);
         p.put(StreamsConfig.BUFFERED_RECORDS_PER_PARTITION_CONFIG, RECORDS_BUFFERED_PER_PARTITION);
         p.put(StreamsConfig.producerPrefix("compression.type"), "lz4");
+        p.put(StreamsConfig.producerPrefix("batch.size"), BATCH_BYTES);
         p.put(StreamsConfig.producerPrefix("max.request.size"), Topics.RECORD_BYTES_MAX);
         p.put(StreamsConfig.consumerPrefix(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG), "earliest");
         p.put(StreamsConfig.GROUP_PROTOCOL_CONFIG, "classic");
@@ -121,7 +125,6 @@ final class StreamsProperties {
 
     private static void stores(PlacementConfig config, Map<String, Object> p) {
         p.put(StreamsConfig.STATE_DIR_CONFIG, config.stateDir().toString());
-        p.put(StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG, CHUNK_ROWS_CACHED_BYTES);
         p.put(StreamsConfig.ROCKSDB_CONFIG_SETTER_CLASS_CONFIG, BoundedRocksDb.class);
         p.put(StreamsConfig.REPLICATION_FACTOR_CONFIG, config.group().replicas());
         // what one broker stamped by a clock that is ahead, another must take

@@ -5,8 +5,10 @@ import org.apache.kafka.streams.state.RocksDBConfigSetter;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
+import org.rocksdb.Env;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
+import org.rocksdb.Priority;
 import org.rocksdb.RocksDB;
 import org.rocksdb.WriteBufferManager;
 
@@ -17,6 +19,8 @@ import org.rocksdb.WriteBufferManager;
 public final class BoundedRocksDb implements RocksDBConfigSetter {
     static {
         RocksDB.loadLibrary();
+        // a compaction takes a core for a tenth of a second, and nobody waits for it
+        Env.getDefault().lowerThreadPoolCPUPriority(Priority.LOW);
     }
 
     private static final long BUDGET_BYTES = 48L << 20;
@@ -30,8 +34,17 @@ public final class BoundedRocksDb implements RocksDBConfigSetter {
 
     private static final double FILTER_BITS_PER_KEY = 10;
 
+    /** Of a write buffer: ten bits for a row of 60 bytes. */
+    private static final double BUFFER_FILTER_SHARE = 0.02;
+
+    /**
+     * A file's index and filter have to fit into one shard, or each look-up reads them anew; of
+     * RocksDB's 64 shards each would have 750 KiB.
+     */
+    private static final int CACHE_SHARD_BITS = 2;
+
     // the budget is charged for write buffers as well
-    private static final Cache CACHE = new LRUCache(BUDGET_BYTES, -1, false, 0.2);
+    private static final Cache CACHE = new LRUCache(BUDGET_BYTES, CACHE_SHARD_BITS, false, 0.2);
     private static final WriteBufferManager BUFFERS =
             new WriteBufferManager(WRITE_BUFFERS_BYTES, CACHE);
 
@@ -42,11 +55,16 @@ public final class BoundedRocksDb implements RocksDBConfigSetter {
         table.setCacheIndexAndFilterBlocks(true);
         table.setCacheIndexAndFilterBlocksWithHighPriority(true);
         table.setPinTopLevelIndexAndFilter(true);
+        table.setPinL0FilterAndIndexBlocksInCache(true);
         table.setFilterPolicy(new BloomFilter(FILTER_BITS_PER_KEY));
         options.setTableFormatConfig(table);
         options.setWriteBufferManager(BUFFERS);
         options.setWriteBufferSize(STORE_BUFFER_BYTES);
         options.setMaxWriteBufferNumber(2);
+        options.setMemtablePrefixBloomSizeRatio(BUFFER_FILTER_SHARE);
+        options.setMemtableWholeKeyFiltering(true);
+        // Kafka Streams leaves the largest file without a filter; each new key is a miss there
+        options.setOptimizeFiltersForHits(false);
         options.setArenaBlockSize(ARENA_BYTES);
     }
 

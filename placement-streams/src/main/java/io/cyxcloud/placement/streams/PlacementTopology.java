@@ -63,7 +63,7 @@ public final class PlacementTopology {
                 topology,
                 "object-processor",
                 () -> new ObjectProcessor(served, limits),
-                store(OBJECT_STORE),
+                new CoalescingStore.Builder(store(OBJECT_STORE)),
                 "object-commands");
         sink(topology, OBJECT_EVENT_SINK, Topics.OBJECT_EVENTS, "object-processor");
         sink(topology, NOTIFICATION_SINK, Topics.NOTIFICATIONS, "object-processor");
@@ -76,8 +76,7 @@ public final class PlacementTopology {
                 topology,
                 "chunk-processor",
                 () -> new ChunkProcessor(served, limits.garbage()),
-                // a chunk's row is written 15 times within a moment, and logged once
-                store(CHUNK_STORE).withCachingEnabled(),
+                new CoalescingStore.Builder(store(CHUNK_STORE)),
                 "placements",
                 "shard-events",
                 "stream-events");

@@ -49,8 +49,8 @@ final class MapStore implements KeyValueStore<Bytes, byte[]> {
     }
 
     @Override
-    public void put(Bytes key, byte[] value) {
-        rows.put(key, value);
+    public void put(Bytes key, byte @Nullable [] value) {
+        rows.compute(key, (_, _) -> value);
     }
 
     @Override
