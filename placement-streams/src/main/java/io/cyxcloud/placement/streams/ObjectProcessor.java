@@ -103,7 +103,7 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
         Optional<ObjectCommand> command = Input.decode(COMMAND, record, at);
         ObjectReply reply =
                 command.isPresent() ? apply(command.get(), record, at, tells) : passOver(at);
-        view.open().publish(at.offset(), reply);
+        view.open().publish(at.offset(), derives ? reply : null); // nobody asks a replay
         if (tells) {
             announce(at.partition(), record.timestamp());
         }

@@ -1,9 +1,8 @@
 package io.cyxcloud.placement.streams;
 
+import io.cyxcloud.events.codec.AvroCodec;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
@@ -21,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param <R> replies to its commands
  */
 public final class OpenPartition<R> {
-    /** Replies kept; a command's sender asks within milliseconds. */
-    static final int OUTCOMES_MAX = 10_000;
-
     /** Waiting reads; at the limit a read fails at once. */
     static final int WAITERS_MAX = 10_000;
 
@@ -31,18 +27,18 @@ public final class OpenPartition<R> {
     private final ReentrantReadWriteLock storeLock = new ReentrantReadWriteLock();
     private final StampedLock rowsLock = new StampedLock();
     private final PriorityQueue<Waiter> waiters = new PriorityQueue<>();
-    private final Map<Long, R> outcomes =
-            new LinkedHashMap<>() {
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<Long, R> eldest) {
-                    return size() > OUTCOMES_MAX;
-                }
-            };
+    private final @Nullable Outcomes<R> outcomes;
     private long applied;
     private volatile boolean ended; // changed under the monitor
     private boolean closed; // guarded by storeLock
 
-    OpenPartition(int partition, long applied) {
+    /**
+     * Opens it.
+     *
+     * @param replies null where nobody asks for any
+     */
+    OpenPartition(int partition, long applied, @Nullable AvroCodec<R> replies) {
+        this.outcomes = replies == null ? null : new Outcomes<>(replies);
         this.partition = partition;
         this.applied = applied;
     }
@@ -85,8 +81,8 @@ public final class OpenPartition<R> {
     }
 
     /** The reply to the command at an offset, if it was applied here and not too long ago. */
-    public synchronized Optional<R> outcome(long offset) {
-        return Optional.ofNullable(outcomes.get(offset));
+    public Optional<R> outcome(long offset) {
+        return Optional.ofNullable(outcomes == null ? null : outcomes.find(offset));
     }
 
     /**
@@ -163,12 +159,12 @@ public final class OpenPartition<R> {
     }
 
     void publish(long offset, @Nullable R reply) {
+        if (reply != null && outcomes != null) {
+            outcomes.put(offset, reply);
+        }
         List<Waiter> ready = new ArrayList<>();
         synchronized (this) {
             applied = offset;
-            if (reply != null) {
-                outcomes.put(offset, reply);
-            }
             while (!waiters.isEmpty() && waiters.element().offset() <= offset) {
                 ready.add(waiters.remove());
             }

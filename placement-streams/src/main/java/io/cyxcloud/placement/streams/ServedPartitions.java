@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.streams;
 
+import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.query.BucketReply;
 import io.cyxcloud.events.query.IdentityReply;
 import io.cyxcloud.events.query.MetadataTable;
@@ -16,6 +17,11 @@ import org.jspecify.annotations.Nullable;
  * Tasks open and close, queries look up. Thread-safe.
  */
 public final class ServedPartitions {
+    private static final AvroCodec<BucketReply> BUCKET_REPLY = AvroCodec.strict(BucketReply.class);
+    private static final AvroCodec<ObjectReply> OBJECT_REPLY = AvroCodec.strict(ObjectReply.class);
+    private static final AvroCodec<IdentityReply> IDENTITY_REPLY =
+            AvroCodec.strict(IdentityReply.class);
+
     private final Map<Integer, BucketView> buckets = new ConcurrentHashMap<>();
     private final Map<Integer, ObjectView> objects = new ConcurrentHashMap<>();
     private final Map<Integer, ChunkView> chunks = new ConcurrentHashMap<>();
@@ -65,7 +71,8 @@ public final class ServedPartitions {
 
     BucketView openBuckets(int partition, Rows rows) {
         BucketView view =
-                new BucketView(new OpenPartition<BucketReply>(partition, rows.position(0)), rows);
+                new BucketView(
+                        new OpenPartition<>(partition, rows.position(0), BUCKET_REPLY), rows);
         buckets.put(partition, view);
         return view;
     }
@@ -80,7 +87,7 @@ public final class ServedPartitions {
     ObjectView openObjects(int partition, Rows rows, long horizonMs, int rowsAsOfMax) {
         ObjectView view =
                 new ObjectView(
-                        new OpenPartition<ObjectReply>(partition, rows.position(0)),
+                        new OpenPartition<>(partition, rows.position(0), OBJECT_REPLY),
                         rows,
                         horizonMs,
                         rowsAsOfMax);
@@ -91,7 +98,7 @@ public final class ServedPartitions {
     IdentityView openIdentity(int partition, Rows rows) {
         IdentityView view =
                 new IdentityView(
-                        new OpenPartition<IdentityReply>(partition, rows.position(0)), rows);
+                        new OpenPartition<>(partition, rows.position(0), IDENTITY_REPLY), rows);
         identities.put(partition, view);
         return view;
     }
@@ -102,8 +109,8 @@ public final class ServedPartitions {
     ChunkView openChunks(int partition, Rows rows, Supplier<NodesAway> away) {
         ChunkView view =
                 new ChunkView(
-                        new OpenPartition<>(partition, rows.position(0)),
-                        new OpenPartition<>(partition, rows.position(1)),
+                        new OpenPartition<>(partition, rows.position(0), null),
+                        new OpenPartition<>(partition, rows.position(1), null),
                         rows,
                         away);
         chunks.put(partition, view);

@@ -16,7 +16,7 @@ class RowCountsTest {
 
     private final MapStore store = new MapStore();
     private final Rows rows = new Rows(store);
-    private final OpenPartition<Void> open = new OpenPartition<>(0, -1);
+    private final OpenPartition<Void> open = new OpenPartition<>(0, -1, null);
     private final List<Counting> begun = new ArrayList<>();
     private final RowCounts<Integer> counts =
             new RowCounts<>(

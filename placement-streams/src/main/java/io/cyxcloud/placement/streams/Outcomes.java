@@ -1,0 +1,42 @@
+package io.cyxcloud.placement.streams;
+
+import io.cyxcloud.events.codec.AvroCodec;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replies to a partition's last {@link #COUNT_MAX} commands, by offset. They are kept encoded:
+ * they live for seconds, and as ten objects each they were most of what the collector had to copy
+ * while everything stood still. Thread-safe.
+ *
+ * @param <R> replies
+ */
+final class Outcomes<R> {
+    /** A command's sender asks within milliseconds. */
+    static final int COUNT_MAX = 10_000;
+
+    private final AvroCodec<R> codec;
+    private final long[] offsets = new long[COUNT_MAX];
+    private final byte[][] replies = new byte[COUNT_MAX][];
+
+    Outcomes(AvroCodec<R> codec) {
+        this.codec = codec;
+        Arrays.fill(offsets, -1);
+    }
+
+    synchronized void put(long offset, R reply) {
+        replies[slot(offset)] = codec.encode(reply);
+        offsets[slot(offset)] = offset;
+    }
+
+    /** Null when there was none, or too long ago. */
+    synchronized @Nullable R find(long offset) {
+        return offset >= 0 && offsets[slot(offset)] == offset
+                ? codec.decode(replies[slot(offset)])
+                : null;
+    }
+
+    private static int slot(long offset) {
+        return (int) (offset % COUNT_MAX);
+    }
+}
