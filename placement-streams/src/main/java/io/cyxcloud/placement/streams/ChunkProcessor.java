@@ -38,7 +38,6 @@ import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.utils.Bytes;
-import org.apache.kafka.streams.processor.PunctuationType;
 import org.apache.kafka.streams.processor.api.Processor;
 import org.apache.kafka.streams.processor.api.ProcessorContext;
 import org.apache.kafka.streams.processor.api.Record;
@@ -88,6 +87,8 @@ final class ChunkProcessor
     private GarbageSweep sweep;
     private DownNodes down;
     private ChunkView view;
+    private Chore sweeping;
+    private Chore walking;
 
     ChunkProcessor(ServedPartitions served, GarbageLimits limits) {
         this(served, limits, WALKED_CHUNKS_PER_STEP_MAX);
@@ -114,22 +115,31 @@ final class ChunkProcessor
             applied[source] = rows.position(source);
         }
         view = served.openChunks(taskContext.taskId().partition(), rows, down::away);
-        var _ =
-                taskContext.schedule(
-                        SWEEP_TICK,
-                        PunctuationType.WALL_CLOCK_TIME,
-                        // a broker's clock that jumped ahead must not end every horizon at once
-                        nowMs ->
-                                view.open()
-                                        .write(() -> sweep.step(Math.min(folded.timeMs(), nowMs))));
-        var _ =
-                taskContext.schedule(
-                        WALK_TICK,
-                        PunctuationType.WALL_CLOCK_TIME,
-                        nowMs ->
-                                view.open()
-                                        .write(() ->
-                                                down.step(this, Math.min(folded.timeMs(), nowMs))));
+        sweeping = new Chore(taskContext, SWEEP_TICK, this::sweepOn);
+        walking = new Chore(taskContext, WALK_TICK, this::walkOn);
+        wakeChores();
+    }
+
+    /** What is due changes with the rows and with the log's time, which is a row, too. */
+    private void wakeChores() {
+        if (tables.mayHaveDue(folded.timeMs())) {
+            sweeping.wake();
+        }
+        if (down.hasWalks()) {
+            walking.wake();
+        }
+    }
+
+    private boolean sweepOn(long nowMs) {
+        // a broker's clock that jumped ahead must not end every horizon at once
+        view.open().write(() -> sweep.step(Math.min(folded.timeMs(), nowMs)));
+        return tables.mayHaveDue(folded.timeMs());
+    }
+
+    private boolean walkOn(long nowMs) {
+        view.open().write(() -> down.step(this, Math.min(folded.timeMs(), nowMs)));
+        wakeChores();
+        return down.hasWalks();
     }
 
     @Override
@@ -140,6 +150,7 @@ final class ChunkProcessor
             return;
         }
         view.open().write(() -> fold(source, record, at));
+        wakeChores();
         switch (source) {
             case 0 -> view.open().publish(at.offset(), null);
             case 1 -> view.heard().publish(at.offset(), null);

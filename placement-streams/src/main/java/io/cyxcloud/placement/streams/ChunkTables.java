@@ -103,6 +103,11 @@ final class ChunkTables {
         }
     }
 
+    /** False when {@link #due} is known to find nothing, or the time is not known: 0. */
+    boolean mayHaveDue(long nowMs) {
+        return nowMs > 0 && dueFromMs <= nowMs;
+    }
+
     /** Streams that are due at a time, the longest due first. */
     List<StreamId> due(long nowMs, int countMax) {
         List<StreamId> due = new ArrayList<>();

@@ -88,6 +88,11 @@ final class DownNodes {
         return row.epoch();
     }
 
+    /** Whether steps are to be taken: a walk is under way, or a node drains. */
+    boolean hasWalks() {
+        return !walks.isEmpty() || !away.leaving().isEmpty();
+    }
+
     /** Takes the newest word; each node that changed is walked from the start. */
     void apply(NodesDown said) {
         if (said.epoch() <= row.epoch()) {

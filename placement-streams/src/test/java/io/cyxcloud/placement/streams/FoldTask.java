@@ -90,7 +90,12 @@ final class FoldTask {
     /** Everything that the clock drives, once. */
     void punctuate(long nowMs) {
         context.setCurrentSystemTimeMs(nowMs);
-        context.scheduledPunctuators().forEach(p -> p.getPunctuator().punctuate(nowMs));
+        scheduled().forEach(p -> p.getPunctuator().punctuate(nowMs));
+    }
+
+    /** What the clock drives at the moment. */
+    List<MockProcessorContext.CapturedPunctuator> scheduled() {
+        return context.scheduledPunctuators().stream().filter(p -> !p.cancelled()).toList();
     }
 
     /** What was forwarded to a sink; the rest is forgotten. */

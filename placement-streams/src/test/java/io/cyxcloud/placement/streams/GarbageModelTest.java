@@ -368,6 +368,10 @@ class GarbageModelTest {
             }
         }
         chunks.drain();
-        return chunks.rows("ctqhw");
+        Map<String, String> rows = chunks.rows("ctqhw");
+        chunks.punctuate(nowMs);
+        chunks.punctuate(nowMs);
+        assertThat(chunks.scheduled()).as("nothing ticks when nothing is left to do").isEmpty();
+        return rows;
     }
 }
