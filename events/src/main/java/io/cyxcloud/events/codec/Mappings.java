@@ -82,7 +82,7 @@ final class Mappings {
                             raw,
                             bytes -> ((Bytes) bytes).toBuffer(),
                             buffer -> Bytes.copyOf((ByteBuffer) buffer),
-                            (bytes, out) -> out.writeBytes(((Bytes) bytes).toBuffer()),
+                            (bytes, out) -> out.writeBytes(((Bytes) bytes).toArray()),
                             in -> Bytes.copyOf(bytes(in)));
             case FIXED -> fixed(raw, schema);
             case STRING ->
@@ -90,7 +90,7 @@ final class Mappings {
                             raw,
                             text -> text,
                             Object::toString,
-                            (text, out) -> out.writeString((String) text),
+                            (text, out) -> writeText((String) text, out),
                             in -> new String(bytes(in), StandardCharsets.UTF_8));
             case INT -> plain(raw, (v, out) -> out.writeInt((Integer) v), Decoder::readInt);
             case LONG -> plain(raw, (v, out) -> out.writeLong((Long) v), Decoder::readLong);
@@ -111,6 +111,11 @@ final class Mappings {
         byte[] bytes = new byte[(int) length];
         in.readFixed(bytes);
         return bytes;
+    }
+
+    /** In one piece: Avro's own way with text goes a character at a time. */
+    private static void writeText(String text, Encoder out) throws IOException {
+        out.writeBytes(text.getBytes(StandardCharsets.UTF_8));
     }
 
     private static Mapping plain(Class<?> type, Writer writer, Reader reader) {
@@ -198,15 +203,14 @@ final class Mappings {
 
     private static Mapping map(Mapping element) {
         return new Value(
-                // sorted, so that equal values have equal bytes
-                map -> each(new TreeMap<>((Map<?, ?>) map), element::toAvro),
+                map -> each(sorted((Map<?, ?>) map), element::toAvro),
                 map -> each((Map<?, ?>) map, element::fromAvro),
                 (map, out) -> {
                     out.writeMapStart();
                     out.setItemCount(((Map<?, ?>) map).size());
-                    for (Map.Entry<?, ?> each : new TreeMap<>((Map<?, ?>) map).entrySet()) {
+                    for (Map.Entry<?, ?> each : sorted((Map<?, ?>) map).entrySet()) {
                         out.startItem();
-                        out.writeString((String) each.getKey());
+                        writeText((String) each.getKey(), out);
                         element.write(each.getValue(), out);
                     }
                     out.writeMapEnd();
@@ -222,6 +226,11 @@ final class Mappings {
                     }
                     return map;
                 });
+    }
+
+    /** So that equal values have equal bytes. */
+    private static Map<?, ?> sorted(Map<?, ?> map) {
+        return map.size() <= 1 ? map : new TreeMap<>(map);
     }
 
     private static Map<String, Object> each(Map<?, ?> map, Function<Object, Object> mapping) {

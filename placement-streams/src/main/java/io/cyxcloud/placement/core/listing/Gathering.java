@@ -4,6 +4,7 @@ import io.cyxcloud.placement.core.listing.Listing.Item;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The first items of several ordered lists, each of which is asked for no more than its share: a
@@ -15,6 +16,7 @@ public final class Gathering<T> {
 
     private final List<Listing<T>> lists = new ArrayList<>();
     private final int itemsMax;
+    private @Nullable Listing<T> merged;
 
     /**
      * Begins.
@@ -58,11 +60,15 @@ public final class Gathering<T> {
         List<Item<T>> items = new ArrayList<>(lists.get(list).items());
         items.addAll(next.items());
         lists.set(list, new Listing<>(items, next.more(), next.upTo()));
+        merged = null;
     }
 
     /** The page, when no list is wanting. */
     public Listing<T> page() {
-        return Listing.merge(lists, itemsMax);
+        if (merged == null) {
+            merged = Listing.merge(lists, itemsMax);
+        }
+        return merged;
     }
 
     private static <T> boolean endsBefore(Listing<T> list, Item<T> item) {
