@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Appends commands and events: one idempotent, non-transactional producer with acks=all.
@@ -28,21 +29,33 @@ public final class EventLog implements AutoCloseable {
      * @param bufferBytesMax records not yet acknowledged
      * @param blockMax how long an append may wait for room or for the topic's metadata
      * @param deliveryMax how long a record is retried before its append fails
+     * @param awaited whether callers wait for their records: then these linger only while others
+     *     keep coming, and are not compressed, which takes 128 KiB of buffers however small a batch
      */
     public record Limits(
-            int lingerMs, long bufferBytesMax, Duration blockMax, Duration deliveryMax) {
+            int lingerMs,
+            long bufferBytesMax,
+            Duration blockMax,
+            Duration deliveryMax,
+            boolean awaited) {
         /** For callers that wait for the acknowledgement. */
         public static final Limits PROMPT =
-                new Limits(0, 32L << 20, Duration.ofSeconds(5), Duration.ofSeconds(20));
+                new Limits(5, 32L << 20, Duration.ofSeconds(5), Duration.ofSeconds(20), true);
 
         /** For facts that nobody waits for and that must not be lost while the process lives. */
         public static final Limits PATIENT =
                 new Limits(5, 32L << 20, Duration.ofSeconds(5), Duration.ofDays(1));
+
+        /** For records that linger their time. */
+        public Limits(int lingerMs, long bufferBytesMax, Duration blockMax, Duration deliveryMax) {
+            this(lingerMs, bufferBytesMax, blockMax, deliveryMax, false);
+        }
     }
 
     private static final int REQUEST_TIMEOUT_MS = 5_000;
 
     private final KafkaProducer<byte[], byte[]> producer;
+    private final @Nullable GroupCommit groups;
     private final RecordTimes times;
     private final Map<Topic<?>, AvroCodec<?>> codecs = new ConcurrentHashMap<>();
 
@@ -72,9 +85,10 @@ public final class EventLog implements AutoCloseable {
                                         "delivery.timeout.ms",
                                         (int) limits.deliveryMax().toMillis(),
                                         "compression.type",
-                                        "lz4")),
+                                        limits.awaited() ? "none" : "lz4")),
                         new ByteArraySerializer(),
                         new ByteArraySerializer());
+        this.groups = limits.awaited() ? new GroupCommit(producer::flush) : null;
     }
 
     /**
@@ -112,6 +126,9 @@ public final class EventLog implements AutoCloseable {
                                     done.completeExceptionally(unavailable(topic, failure));
                                 }
                             });
+            if (groups != null) {
+                groups.appended();
+            }
         } catch (org.apache.kafka.common.KafkaException e) {
             done.completeExceptionally(unavailable(topic, e));
         }
@@ -139,6 +156,9 @@ public final class EventLog implements AutoCloseable {
     /** Waits for what was appended, for a few seconds at most, then lets go. */
     @Override
     public void close() {
+        if (groups != null) {
+            groups.close();
+        }
         producer.close(Duration.ofSeconds(5));
     }
 
