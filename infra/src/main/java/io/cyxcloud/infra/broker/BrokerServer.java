@@ -73,7 +73,7 @@ public final class BrokerServer implements AutoCloseable {
         server.awaitShutdown();
     }
 
-    private static void format(CyxConfig.Broker config, Path folder) throws IOException {
+    static void format(CyxConfig.Broker config, Path folder) throws IOException {
         if (config.voters().size() > 1 && config.clusterId().isEmpty()) {
             throw new OperatorException("broker.clusterId: several brokers need the same one");
         }
@@ -158,6 +158,8 @@ public final class BrokerServer implements AutoCloseable {
                         // one broker: no wait for others that might join a group at start
                         Map.entry("group.initial.rebalance.delay.ms", "0"),
                         Map.entry("group.streams.initial.rebalance.delay.ms", "0"),
+                        // the controller would write and sync an empty record twice a second
+                        Map.entry("metadata.max.idle.interval.ms", "0"),
                         Map.entry("num.network.threads", "2"),
                         Map.entry("num.io.threads", "4"),
                         Map.entry("num.recovery.threads.per.data.dir", "2"),

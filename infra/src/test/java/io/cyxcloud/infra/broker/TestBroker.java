@@ -105,7 +105,7 @@ public final class TestBroker implements AutoCloseable {
                         folder.resolve("broker.pid")));
     }
 
-    private static int freePort() throws IOException {
+    static int freePort() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return socket.getLocalPort();
         }

@@ -64,7 +64,8 @@ final class InstanceClient implements AutoCloseable {
     private static final Duration STOP_MAX = Duration.ofSeconds(5);
     private static final Logger LOG = LoggerFactory.getLogger(InstanceClient.class);
 
-    private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(2));
+    private final Vertx vertx =
+            Vertx.vertx(new VertxOptions().setEventLoopPoolSize(2).setPreferNativeTransport(true));
     private final QueryTls tls;
     private final HttpClientAgent client;
     private final Map<QueryEndpoint, QuestionStream> streams = new ConcurrentHashMap<>();
@@ -204,6 +205,7 @@ final class InstanceClient implements AutoCloseable {
         return new HttpClientOptions()
                 .setProtocolVersion(HttpVersion.HTTP_2)
                 .setSsl(true)
+                .setSslEngineOptions(QueryTls.engine())
                 .setUseAlpn(true)
                 .setVerifyHost(false) // the role in the certificate is what counts, see below
                 .setConnectTimeout(CONNECT_MS)

@@ -5,6 +5,7 @@ import io.cyxcloud.events.query.MetadataAnswer;
 import io.cyxcloud.events.query.MetadataAnswer.RefusedAnswer;
 import io.cyxcloud.events.query.MetadataAnswer.UnavailableAnswer;
 import io.cyxcloud.events.query.MetadataQuery;
+import io.cyxcloud.events.query.MetadataQuery.FindChunks;
 import io.cyxcloud.events.query.MetadataQuery.FindOwners;
 import io.cyxcloud.placement.client.MetadataRoute;
 import java.time.Duration;
@@ -24,10 +25,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds answers for whoever reads questions from the network, and must not wait. A small question
- * takes no thread while it waits for the log; those whose wait is over are answered one after the
- * other by as many threads as there are cores, so that the busier it is, the less each costs.
- * Others have a virtual thread each. Beyond {@link #QUESTIONS_MAX} the answer is "unavailable", but
- * for {@link FindOwners}. Thread-safe.
+ * takes no thread while it waits for the log; of those whose wait is over a few are answered by who
+ * ended it, where that is a {@link Burst} that reads, and the rest by as many threads as there are
+ * cores, so that the busier it is, the less each costs. Others have a virtual thread each. Beyond
+ * {@link #QUESTIONS_MAX} the answer is "unavailable", but for {@link FindOwners}. Thread-safe.
  */
 final class Answers {
     static final int QUESTIONS_MAX = 4_096;
@@ -37,6 +38,9 @@ final class Answers {
 
     /** How often {@link #giveUpLate} is to be called. */
     static final long GIVE_UP_EVERY_MS = 250;
+
+    /** The first of so many answers waits for the last. */
+    private static final int SENT_TOGETHER_MAX = 16;
 
     private static final MetadataAnswer TOO_MANY = new UnavailableAnswer("too many queries");
     private static final MetadataAnswer LATE =
@@ -50,6 +54,7 @@ final class Answers {
     private final Set<Question> waiting = ConcurrentHashMap.newKeySet();
     private final Queue<Question> ready = new ConcurrentLinkedQueue<>();
     private final Semaphore answering = new Semaphore(Runtime.getRuntime().availableProcessors());
+    private final Runnable answerReady = this::answerReady;
 
     Answers(MetadataRoute route) {
         this.route = route;
@@ -109,14 +114,23 @@ final class Answers {
         threads.execute(() -> {
             do {
                 try {
-                    for (Question next = ready.poll(); next != null; next = ready.poll()) {
-                        next.answerAtOnce();
-                    }
+                    Burst.run(this::answerSome);
                 } finally {
                     answering.release();
                 }
             } while (!ready.isEmpty() && answering.tryAcquire());
         });
+    }
+
+    private void answerSome() {
+        for (int i = 0; i < SENT_TOGETHER_MAX; i++) {
+            Question next = ready.poll();
+            if (next == null) {
+                return;
+            }
+            next.answerAtOnce();
+        }
+        answerReady(); // there is enough for another thread
     }
 
     private static byte[] encoded(MetadataAnswer answer) {
@@ -157,17 +171,24 @@ final class Answers {
             waiting.remove(this);
             if (failure == null) {
                 MetadataAnswer atHand = route.atHand(query);
-                if (atHand == null) {
-                    ready.add(this);
-                    answerReady();
-                } else { // to tell it costs less than to wake another thread
+                if (atHand != null) { // to tell it costs less than to wake another thread
                     answer(() -> atHand);
+                } else if (isOfOneRow() && Burst.takeRead()) {
+                    answerAtOnce();
+                } else {
+                    ready.add(this);
+                    Burst.atEnd(answerReady);
                 }
             } else if (current.isCancelled()) {
                 answer(() -> LATE);
             } else {
                 threads.execute(this::answerInItsTime); // and it is said what is the matter
             }
+        }
+
+        /** Chunks are many, and their readers wait for the steps of sweeps and walks. */
+        private boolean isOfOneRow() {
+            return !(query instanceof FindChunks);
         }
 
         /** Its wait is over. */

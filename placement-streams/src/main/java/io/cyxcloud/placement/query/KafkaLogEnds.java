@@ -7,13 +7,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
+import java.util.concurrent.ConcurrentMap;
+import org.apache.kafka.clients.ClientUtils;
+import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.utils.LogContext;
+import org.apache.kafka.common.utils.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,63 +28,44 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KafkaLogEnds implements LogEnds {
     private static final Duration LOOK_MAX = Duration.ofSeconds(3);
-    private static final int LEADER_TIMEOUT_MS = 1_500;
 
     /** How old what is known of leaders may be; so often brokers give a sign of life. */
     private static final int LEADERS_KNOWN_MS = 1_000;
 
     private static final Duration STOP_MAX = Duration.ofSeconds(5);
 
-    private final Supplier<Consumer<byte[], byte[]>> consumers;
+    private final AdminClientConfig security;
     private final Consumer<byte[], byte[]> lookup;
     private final WaitingEnds unplaced = new WaitingEnds();
-    private final Map<TopicPartition, Integer> leaders = new ConcurrentHashMap<>();
+    private final Map<TopicPartition, LeaderEnds> leaders = new ConcurrentHashMap<>();
+    private final ConcurrentMap<TopicPartition, Integer> epochs = new ConcurrentHashMap<>();
     private final Map<Integer, LeaderEnds> brokers = new ConcurrentHashMap<>();
     private final Thread thread;
     private volatile long heardNs = System.nanoTime();
 
     public KafkaLogEnds(KafkaAccess kafka) {
-        this(() -> consumer(kafka));
+        this(
+                kafka,
+                kafka.reader(
+                        Map.of("request.timeout.ms", (int) LeaderEnds.REQUEST_MAX.toMillis())));
     }
 
     /**
-     * With consumers of another kind.
+     * With another word on who leads what.
      *
-     * @param consumers makes one for each broker, and one to look leaders up
+     * @param lookup closed in the end
      */
-    KafkaLogEnds(Supplier<Consumer<byte[], byte[]>> consumers) {
-        this.consumers = consumers;
-        this.lookup = consumers.get();
+    KafkaLogEnds(KafkaAccess kafka, Consumer<byte[], byte[]> lookup) {
+        this.security = new AdminClientConfig(kafka.with(Map.of()));
+        this.lookup = lookup;
         this.thread = Thread.ofPlatform().daemon().name("log-leaders").start(this::run);
-    }
-
-    private static Consumer<byte[], byte[]> consumer(KafkaAccess kafka) {
-        return new KafkaConsumer<>(
-                kafka.with(
-                        Map.of(
-                                // then the leaders are looked up anew
-                                "request.timeout.ms",
-                                LEADER_TIMEOUT_MS,
-                                // and so often in any case: one that was deposed may be asked
-                                "metadata.max.age.ms",
-                                LEADERS_KNOWN_MS,
-                                "enable.auto.commit",
-                                false,
-                                "isolation.level",
-                                "read_uncommitted",
-                                "allow.auto.create.topics",
-                                false)),
-                new ByteArrayDeserializer(),
-                new ByteArrayDeserializer());
     }
 
     @Override
     public CompletableFuture<Long> end(Topic<?> topic, int partition) {
         TopicPartition wanted = new TopicPartition(topic.name(), partition);
-        Integer id = leaders.get(wanted);
-        LeaderEnds leader = id == null ? null : brokers.get(id);
-        return (leader == null || id == null ? unplaced.add(wanted) : ask(id, leader, wanted))
-                .copy();
+        LeaderEnds leader = leaders.get(wanted);
+        return (leader == null ? unplaced.add(wanted) : ask(leader, wanted)).copy();
     }
 
     /** Since a broker last answered. */
@@ -102,13 +85,13 @@ public final class KafkaLogEnds implements LogEnds {
         brokers.values().forEach(LeaderEnds::close);
     }
 
-    private CompletableFuture<Long> ask(int id, LeaderEnds leader, TopicPartition partition) {
+    private CompletableFuture<Long> ask(LeaderEnds leader, TopicPartition partition) {
         return leader.end(partition)
                 .whenComplete((_, failure) -> {
                     if (failure == null) {
                         heardNs = System.nanoTime();
                     } else {
-                        leaders.remove(partition, id);
+                        leaders.remove(partition, leader);
                     }
                 });
     }
@@ -129,10 +112,10 @@ public final class KafkaLogEnds implements LogEnds {
         try {
             Map<String, List<PartitionInfo>> topics = lookup.listTopics(LOOK_MAX);
             heardNs = System.nanoTime();
-            leaders.replaceAll((partition, known) -> {
-                Node leader = leader(topics, partition);
-                return leader == null ? known : leader.id();
-            });
+            // asked for nobody, so that a new leader's epoch is known before the old one is back
+            for (TopicPartition known : epochs.keySet()) {
+                pass(leader(topics, known), known, new CompletableFuture<>());
+            }
             batch.forEach((partition, asked) -> pass(leader(topics, partition), partition, asked));
         } catch (RuntimeException | Error e) { // the thread goes on: nobody would see that it ended
             batch.values().forEach(asked -> asked.completeExceptionally(e));
@@ -145,11 +128,10 @@ public final class KafkaLogEnds implements LogEnds {
             asked.completeExceptionally(new IllegalStateException(partition + " has no leader"));
             return;
         }
-        int id = leader.id();
-        LeaderEnds ends = brokers.computeIfAbsent(id, _ -> new LeaderEnds(id, consumers.get()));
-        leaders.put(partition, id);
+        LeaderEnds ends = endsAt(leader);
+        leaders.put(partition, ends);
         var _ =
-                ask(id, ends, partition)
+                ask(ends, partition)
                         .whenComplete((end, failure) -> {
                             if (failure == null) {
                                 asked.complete(end);
@@ -157,6 +139,24 @@ public final class KafkaLogEnds implements LogEnds {
                                 asked.completeExceptionally(failure);
                             }
                         });
+    }
+
+    /** A broker may come back at another address. */
+    private LeaderEnds endsAt(Node broker) {
+        LeaderEnds known = brokers.get(broker.id());
+        if (known != null && known.broker().equals(broker)) {
+            return known;
+        }
+        LeaderEnds ends =
+                new LeaderEnds(
+                        broker,
+                        ClientUtils.createChannelBuilder(security, Time.SYSTEM, new LogContext()),
+                        epochs);
+        brokers.put(broker.id(), ends);
+        if (known != null) {
+            known.close();
+        }
+        return ends;
     }
 
     private static @Nullable Node leader(

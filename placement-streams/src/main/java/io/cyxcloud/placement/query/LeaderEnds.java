@@ -1,46 +1,73 @@
 package io.cyxcloud.placement.query;
 
+import java.io.IOException;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
-import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
+import org.apache.kafka.common.network.ChannelBuilder;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.requests.ListOffsetsResponse;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Asks one broker for the ends of partitions that it leads, with one request in flight and not too
- * many a second. A thread of its own runs the consumer, which keeps the broker's connection and,
- * unlike the admin client, needs no metadata request before each question. Thread-safe.
+ * Asks one broker for the ends of partitions that it leads, from a thread of its own, with one
+ * request in flight and not too many a second. Nothing is asked twice: who gets no end looks the
+ * leader up anew. Thread-safe.
  */
 final class LeaderEnds implements AutoCloseable {
-    private static final Duration REQUEST_MAX = Duration.ofSeconds(3);
-    private static final Duration STOP_MAX = Duration.ofSeconds(5);
+    /** Well below a broker's session: what it says later it may have said as a deposed leader. */
+    static final Duration REQUEST_MAX = Duration.ofMillis(1_500);
 
-    /** Then it asks for itself: what the consumer knows of leaders is to be no older than that. */
-    private static final long IDLE_MS = 1_000;
+    private static final Duration STOP_MAX = Duration.ofSeconds(5);
+    private static final long IDLE_MS = 60_000;
+
+    /** Of ListOffsets; brokers have it since Kafka 3.0. */
+    private static final short VERSION = 7;
 
     /**
-     * From one request to the next; reads that come meanwhile share the next. A request costs
-     * broker and asker a tenth of a millisecond of CPU each, as much as several reads.
+     * From one request to the next; reads that come meanwhile share the next. A request costs the
+     * broker a tenth of a millisecond of CPU, as much as several reads.
      */
-    private static final long EVERY_NS = 500_000;
+    private static final long EVERY_NS = 150_000;
 
-    private final Consumer<byte[], byte[]> consumer;
+    /**
+     * Rows that this thread reads itself after an answer: so few cost less than another's waking.
+     */
+    private static final int OWN_READS_MAX = 8;
+
+    private final Node broker;
+    private final ChannelBuilder security;
+    private final ConcurrentMap<TopicPartition, Integer> epochs;
     private final WaitingEnds waiting = new WaitingEnds();
     private final Thread thread;
+    private @Nullable BrokerConnection connection; // of the thread
 
     /**
      * Begins.
      *
-     * @param broker its id
-     * @param consumer closed in the end
+     * @param security closed in the end
+     * @param epochs of each partition the latest leader epoch that any broker has answered in
      */
-    LeaderEnds(int broker, Consumer<byte[], byte[]> consumer) {
-        this.consumer = consumer;
-        this.thread = Thread.ofPlatform().daemon().name("log-ends-" + broker).start(this::run);
+    LeaderEnds(
+            Node broker, ChannelBuilder security, ConcurrentMap<TopicPartition, Integer> epochs) {
+        this.broker = broker;
+        this.security = security;
+        this.epochs = epochs;
+        this.thread = Thread.ofPlatform().daemon().name("log-ends-" + broker.id()).start(this::run);
+    }
+
+    Node broker() {
+        return broker;
     }
 
     CompletableFuture<Long> end(TopicPartition partition) {
@@ -50,7 +77,6 @@ final class LeaderEnds implements AutoCloseable {
     @Override
     public void close() {
         waiting.close();
-        consumer.wakeup();
         try {
             thread.join(STOP_MAX);
         } catch (InterruptedException e) {
@@ -59,51 +85,87 @@ final class LeaderEnds implements AutoCloseable {
     }
 
     private void run() {
-        try (consumer) {
+        try (security) {
             while (!waiting.isClosed()) {
                 var batch = waiting.next(IDLE_MS);
                 long startNs = System.nanoTime();
-                ask(batch.isEmpty() ? ownQuestion() : batch);
+                if (!batch.isEmpty()) {
+                    ask(batch);
+                }
                 LockSupport.parkNanos(startNs + EVERY_NS - System.nanoTime());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        } finally {
+            disconnect();
         }
-    }
-
-    private Map<TopicPartition, CompletableFuture<Long>> ownQuestion() {
-        return consumer.assignment().stream()
-                .limit(1)
-                .collect(Collectors.toMap(one -> one, _ -> new CompletableFuture<>()));
-    }
-
-    /** The consumer complains of ends of partitions that it is not assigned; it reads none. */
-    private void assign(Set<TopicPartition> more) {
-        Set<TopicPartition> all = new HashSet<>(consumer.assignment());
-        all.addAll(more);
-        consumer.assign(all);
     }
 
     private void ask(Map<TopicPartition, CompletableFuture<Long>> batch) {
-        if (batch.isEmpty()) {
-            return;
-        }
         try {
-            if (!consumer.assignment().containsAll(batch.keySet())) {
-                assign(batch.keySet());
+            var said = exchange(batch.keySet());
+            Burst.run(
+                    OWN_READS_MAX,
+                    () ->
+                            batch.forEach((partition, asked) ->
+                                    tell(partition, said.get(partition), asked)));
+        } catch (IOException | RuntimeException | Error e) { // nobody would see the thread end
+            disconnect();
+            IOException failure = new IOException("broker " + broker + ": " + e, e);
+            batch.values().forEach(asked -> asked.completeExceptionally(failure));
+        }
+    }
+
+    private Map<TopicPartition, ListOffsetsPartitionResponse> exchange(Set<TopicPartition> wanted)
+            throws IOException {
+        long untilNs = System.nanoTime() + REQUEST_MAX.toNanos();
+        if (connection == null) {
+            connection = BrokerConnection.open(broker, security, untilNs);
+        }
+        var response = (ListOffsetsResponse) connection.exchange(request(wanted), untilNs);
+        Map<TopicPartition, ListOffsetsPartitionResponse> said = new HashMap<>();
+        for (var topic : response.topics()) {
+            for (var one : topic.partitions()) {
+                said.put(new TopicPartition(topic.name(), one.partitionIndex()), one);
             }
-            Map<TopicPartition, Long> ends = consumer.endOffsets(batch.keySet(), REQUEST_MAX);
-            batch.forEach((partition, asked) -> {
-                Long end = ends.get(partition);
-                if (end == null) {
-                    asked.completeExceptionally(
-                            new IllegalStateException("no end of " + partition));
-                } else {
-                    asked.complete(end);
-                }
-            });
-        } catch (RuntimeException | Error e) { // the thread goes on: nobody would see that it ended
-            batch.values().forEach(asked -> asked.completeExceptionally(e));
+        }
+        return said;
+    }
+
+    private static ListOffsetsRequest request(Set<TopicPartition> wanted) {
+        Map<TopicPartition, ListOffsetsPartition> latest = new HashMap<>();
+        for (TopicPartition one : wanted) {
+            latest.put(
+                    one,
+                    new ListOffsetsPartition()
+                            .setPartitionIndex(one.partition())
+                            .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP));
+        }
+        return ListOffsetsRequest.Builder.forConsumer(false, IsolationLevel.READ_UNCOMMITTED)
+                .setTargetTimes(ListOffsetsRequest.toListOffsetsTopics(latest))
+                .build(VERSION);
+    }
+
+    private void tell(
+            TopicPartition partition,
+            @Nullable ListOffsetsPartitionResponse said,
+            CompletableFuture<Long> asked) {
+        if (said != null && said.errorCode() != Errors.NONE.code()) {
+            asked.completeExceptionally(Errors.forCode(said.errorCode()).exception());
+        } else if (said == null || said.offset() < 0) {
+            asked.completeExceptionally(new IllegalStateException("no end of " + partition));
+        } else if (said.leaderEpoch() < epochs.merge(partition, said.leaderEpoch(), Math::max)) {
+            asked.completeExceptionally(
+                    new IllegalStateException(broker + " no longer leads " + partition));
+        } else {
+            asked.complete(said.offset());
+        }
+    }
+
+    private void disconnect() {
+        if (connection != null) {
+            connection.close();
+            connection = null;
         }
     }
 }

@@ -50,7 +50,9 @@ public final class QueryServer implements AutoCloseable {
     /** Listens when it returns; throws {@link IllegalStateException} when it cannot. */
     public QueryServer(QueryEndpoint bind, TlsFiles tls, MetadataRoute route) {
         this.answers = new Answers(route);
-        this.vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(2));
+        this.vertx =
+                Vertx.vertx(
+                        new VertxOptions().setEventLoopPoolSize(2).setPreferNativeTransport(true));
         try {
             this.tls = new QueryTls(vertx, tls);
         } catch (UncheckedIOException e) {
@@ -100,6 +102,7 @@ public final class QueryServer implements AutoCloseable {
     private static HttpServerOptions options(ServerSSLOptions tls) {
         return new HttpServerOptions()
                 .setSsl(true)
+                .setSslEngineOptions(QueryTls.engine())
                 .setUseAlpn(true)
                 .setEnabledSecureTransportProtocols(tls.getEnabledSecureTransportProtocols())
                 .setClientAuth(tls.getClientAuth())
@@ -156,16 +159,14 @@ public final class QueryServer implements AutoCloseable {
                                                         query,
                                                         head.staleOk(),
                                                         deadline(head.withinMs()),
-                                                        answer ->
-                                                                writer.answer(
-                                                                        head.number(), answer))));
+                                                        writer.answerTo(head.number()))));
         request.handler(part -> {
             if (tls.isRevoked(request.connection())) {
                 var _ = request.connection().close();
                 return;
             }
             try {
-                questions.add(part);
+                Burst.run(() -> questions.add(part));
             } catch (IllegalArgumentException e) {
                 LOG.warn(
                         "{} sends what is no question: {}",

@@ -7,8 +7,11 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.ClientSSLOptions;
+import io.vertx.core.net.JdkSSLEngineOptions;
+import io.vertx.core.net.OpenSSLEngineOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
+import io.vertx.core.net.SSLEngineOptions;
 import io.vertx.core.net.SSLOptions;
 import io.vertx.core.net.ServerSSLOptions;
 import java.io.IOException;
@@ -43,6 +46,13 @@ public final class QueryTls {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** BoringSSL where it runs: the JDK's engine sets up its cipher anew for every record. */
+    public static SSLEngineOptions engine() {
+        return OpenSSLEngineOptions.isAvailable()
+                ? new OpenSSLEngineOptions()
+                : new JdkSSLEngineOptions();
     }
 
     /** For the end that listens: peers must show a certificate. */

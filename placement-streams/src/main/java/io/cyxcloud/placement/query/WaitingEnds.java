@@ -11,6 +11,7 @@ import org.apache.kafka.common.TopicPartition;
  * share the next. Thread-safe.
  */
 final class WaitingEnds {
+    private final Runnable wake = this::wake;
     private Map<TopicPartition, CompletableFuture<Long>> wanted = new HashMap<>();
     private boolean closed;
 
@@ -21,8 +22,12 @@ final class WaitingEnds {
         }
         CompletableFuture<Long> end =
                 wanted.computeIfAbsent(partition, _ -> new CompletableFuture<>());
-        notifyAll();
+        Burst.atEnd(wake);
         return end;
+    }
+
+    private synchronized void wake() {
+        notifyAll();
     }
 
     /** All that are asked for by now; empty when nobody does for so long, or at the end. */

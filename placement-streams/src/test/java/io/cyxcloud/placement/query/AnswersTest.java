@@ -115,6 +115,21 @@ class AnswersTest {
     }
 
     @Test
+    void aBurstReadsNoMoreThanItMayAndWakesOthersForTheRestAtItsEnd() {
+        List<CompletableFuture<MetadataAnswer>> found = asMany(100);
+
+        Burst.run(
+                3,
+                () -> {
+                    waits.forEach(AnswersTest::end);
+                    assertThat(found).filteredOn(CompletableFuture::isDone).hasSize(3);
+                });
+
+        assertThat(found)
+                .allSatisfy(one -> assertThat(one.join()).isEqualTo(new BucketAnswer(null)));
+    }
+
+    @Test
     void thoseThatAreReadyTogetherAreAllAnsweredAndMakeRoom() {
         for (int round = 0; round < 3; round++) {
             List<CompletableFuture<MetadataAnswer>> found = asMany(Answers.QUESTIONS_MAX);

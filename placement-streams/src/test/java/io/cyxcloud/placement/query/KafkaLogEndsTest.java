@@ -3,21 +3,20 @@ package io.cyxcloud.placement.query;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.MockConsumer;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.PartitionInfo;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -29,8 +28,12 @@ class KafkaLogEndsTest {
 
     private final Set<Integer> dead = ConcurrentHashMap.newKeySet();
     private final AtomicIntegerArray leaders = new AtomicIntegerArray(new int[] {1, 2, 3, 1});
-    private final CountDownLatch over = new CountDownLatch(1);
-    private final KafkaLogEnds ends = new KafkaLogEnds(Brokers::new);
+
+    /** The last is the second at another address. */
+    private final List<ScriptedBroker> brokers =
+            IntStream.of(1, 2, 3, 2).mapToObj(ScriptedBroker::new).toList();
+
+    private final KafkaLogEnds ends = new KafkaLogEnds(KafkaAccess.of("none:1"), new Brokers());
 
     private final class Brokers extends MockConsumer<byte[], byte[]> {
         Brokers() {
@@ -49,37 +52,23 @@ class KafkaLogEndsTest {
                                     new PartitionInfo(
                                             TOPIC,
                                             p,
-                                            new Node(leaders.get(p), "localhost", 1),
+                                            broker(leaders.get(p)).node(),
                                             new Node[0],
                                             new Node[0]))
                             .toList());
         }
-
-        /** As the real one: nothing comes until all have answered. */
-        @Override
-        public Map<TopicPartition, Long> endOffsets(
-                Collection<TopicPartition> wanted, Duration within) {
-            for (TopicPartition one : wanted) {
-                if (dead.contains(leaders.get(one.partition()))) {
-                    try {
-                        over.await();
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                    }
-                    throw new TimeoutException("broker " + leaders.get(one.partition()));
-                }
-            }
-            return wanted.stream()
-                    .collect(
-                            java.util.stream.Collectors.toMap(
-                                    one -> one, one -> 100L + one.partition()));
-        }
     }
 
     @AfterEach
-    void stop() {
-        over.countDown();
+    void stop() throws IOException {
         ends.close();
+        for (ScriptedBroker broker : brokers) {
+            broker.close();
+        }
+    }
+
+    private ScriptedBroker broker(int number) {
+        return brokers.get(number - 1);
     }
 
     private CompletableFuture<Long> end(int partition) {
@@ -91,7 +80,7 @@ class KafkaLogEndsTest {
         for (int partition = 0; partition < 4; partition++) {
             assertThat(end(partition)).succeedsWithin(SOON).isEqualTo(100L + partition);
         }
-        dead.add(2);
+        broker(2).fallSilent();
         CompletableFuture<Long> stalled = end(1);
         for (int i = 0; i < 50; i++) {
             assertThat(end(0)).succeedsWithin(SOON).isEqualTo(100L);
@@ -105,12 +94,49 @@ class KafkaLogEndsTest {
     @Test
     void aPartitionIsAskedOfItsNewLeaderAfterItsLeaderFailed() {
         assertThat(end(1)).succeedsWithin(SOON);
-        dead.add(2);
+        broker(2).fallSilent();
         CompletableFuture<Long> stalled = end(1);
-        over.countDown();
         assertThat(stalled).failsWithin(SOON);
+
         leaders.set(1, 3);
-        assertThat(end(1)).succeedsWithin(SOON).isEqualTo(101L);
+
+        awaitEnd(1, 101);
+    }
+
+    @Test
+    void aBrokerIsFollowedToAnotherAddress() {
+        awaitEnd(1, 101);
+        broker(4).end = 200;
+
+        leaders.set(1, 4);
+
+        awaitEnd(1, 201);
+    }
+
+    @Test
+    void aDeposedLeaderIsNotBelievedWhoeverNamesIt() {
+        awaitEnd(1, 101);
+        broker(3).leaderEpoch = 2;
+        leaders.set(1, 3);
+        await("its successor is asked, with no reader there")
+                .atMost(SOON)
+                .until(() -> broker(3).requestCount.get() > 0);
+
+        leaders.set(1, 2);
+
+        await().atMost(SOON)
+                .untilAsserted(() ->
+                        assertThat(end(1))
+                                .failsWithin(SOON)
+                                .withThrowableThat()
+                                .withMessageContaining("no longer leads"));
+    }
+
+    /** Leaders are looked up each second: the old one may be asked once more. */
+    private void awaitEnd(int partition, long expected) {
+        await().atMost(SOON)
+                .untilAsserted(
+                        () -> assertThat(end(partition)).succeedsWithin(SOON).isEqualTo(expected));
     }
 
     @Test

@@ -1,0 +1,58 @@
+package io.cyxcloud.placement.query;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class FrameWriterTest {
+    private final Vertx vertx = Vertx.vertx();
+    private final BlockingQueue<Buffer> written = new LinkedBlockingQueue<>();
+    private final FrameWriter writer = new FrameWriter(vertx.getOrCreateContext(), written::add);
+
+    @AfterEach
+    void stop() {
+        vertx.close().await();
+    }
+
+    /** The numbers of the frames that were written next, together. */
+    private List<Integer> next() throws InterruptedException {
+        List<Integer> numbers = new ArrayList<>();
+        new QueryFrames(1, (head, _) -> numbers.add(head.number()))
+                .add(Objects.requireNonNull(written.poll(10, TimeUnit.SECONDS)));
+        return numbers;
+    }
+
+    @Test
+    void theAnswersOfABurstGoTogetherAlsoWhenItFails() throws InterruptedException {
+        List<Integer> numbers = IntStream.range(0, 1_000).boxed().toList();
+        Runnable answering =
+                () -> {
+                    numbers.forEach(number -> writer.answerTo(number).accept(new byte[1]));
+                    throw new IllegalStateException("in the end");
+                };
+
+        assertThatThrownBy(() -> Burst.run(answering)).hasMessage("in the end");
+
+        assertThat(next()).isEqualTo(numbers);
+    }
+
+    @Test
+    void answersDoNotWaitForOneThatNeverComes() throws InterruptedException {
+        var _ = writer.answerTo(0);
+        for (int number = 1; number <= 3; number++) {
+            writer.answerTo(number).accept(new byte[1]);
+            assertThat(next()).containsExactly(number);
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.cyxcloud.placement.query;
+
+import java.util.Map;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.OffsetNotAvailableException;
+import org.apache.kafka.common.network.PlaintextChannelBuilder;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class LeaderEndsTest {
+    private static final Duration SOON = Duration.ofSeconds(10);
+
+    private final ScriptedBroker broker = new ScriptedBroker(1);
+    private final LeaderEnds ends =
+            new LeaderEnds(
+                    broker.node(), plaintext(), new ConcurrentHashMap<>());
+
+    private static PlaintextChannelBuilder plaintext() {
+        PlaintextChannelBuilder channels = new PlaintextChannelBuilder(null);
+        channels.configure(Map.of());
+        return channels;
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        ends.close();
+        broker.close();
+    }
+
+    private CompletableFuture<Long> end(int partition) {
+        return ends.end(new TopicPartition("topic-" + partition % 2, partition));
+    }
+
+    @Test
+    void whoAsksWhileARequestIsUnderWaySharesTheNextAndNeverThatOne() {
+        CompletableFuture<List<CompletableFuture<Long>>> meanwhile = new CompletableFuture<>();
+        broker.wire =
+                frame -> {
+                    if (!meanwhile.isDone()) {
+                        broker.end = 200;
+                        meanwhile.complete(
+                                IntStream.range(0, 100).mapToObj(i -> end(i % 4)).toList());
+                    }
+                    return frame;
+                };
+
+        assertThat(end(0)).succeedsWithin(SOON).isEqualTo(100L);
+
+        for (int i = 0; i < 100; i++) {
+            assertThat(meanwhile.join().get(i)).succeedsWithin(SOON).isEqualTo(200L + i % 4);
+        }
+        assertThat(broker.requestCount).hasValue(2);
+    }
+
+    @Test
+    void aNewLeaderThatDoesNotKnowItsEndYetGivesNone() {
+        broker.error = Errors.OFFSET_NOT_AVAILABLE;
+        assertThat(end(0))
+                .failsWithin(SOON)
+                .withThrowableThat()
+                .withCauseInstanceOf(OffsetNotAvailableException.class);
+    }
+
+    @Test
+    void whatIsNoResponseIsNoEndAndTheNextQuestionIsAnswered() {
+        List<UnaryOperator<byte[]>> damages =
+                List.of(
+                        frame ->
+                                ByteBuffer.wrap(frame)
+                                        .putInt(0, Integer.MAX_VALUE)
+                                        .array(), // its size
+                        frame -> ByteBuffer.wrap(frame).putInt(0, 9).array(),
+                        frame ->
+                                ByteBuffer.wrap(frame)
+                                        .putInt(4, 4711)
+                                        .array(), // of another request
+                        frame -> Arrays.copyOf(frame, frame.length - 1));
+        for (UnaryOperator<byte[]> damage : damages) {
+            broker.wire = damage;
+            assertThat(end(0))
+                    .failsWithin(SOON)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(IOException.class);
+
+            broker.wire = frame -> frame;
+            assertThat(end(1)).succeedsWithin(SOON).isEqualTo(101L);
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package io.cyxcloud.placement.query;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.RequestUtils;
+
+/**
+ * Answers ListOffsets on a real socket, one connection at a time, as well or as badly as it is
+ * told.
+ */
+final class ScriptedBroker implements AutoCloseable {
+    /** Partition p ends at this and p. */
+    volatile long end = 100;
+
+    volatile int leaderEpoch = 1;
+    volatile Errors error = Errors.NONE;
+
+    /** What becomes of a response's frame on its way. */
+    volatile UnaryOperator<byte[]> wire = frame -> frame;
+
+    final AtomicInteger requestCount = new AtomicInteger();
+    private final ServerSocket server;
+    private final int id;
+
+    ScriptedBroker(int id) {
+        this.id = id;
+        try {
+            server = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        Thread.ofPlatform().daemon().start(this::serve);
+    }
+
+    Node node() {
+        return new Node(id, server.getInetAddress().getHostAddress(), server.getLocalPort());
+    }
+
+    void fallSilent() {
+        wire = _ -> new byte[0];
+    }
+
+    @Override
+    public void close() throws IOException {
+        server.close();
+    }
+
+    private void serve() {
+        while (!server.isClosed()) {
+            try (Socket client = server.accept()) {
+                DataInputStream in = new DataInputStream(client.getInputStream());
+                while (true) {
+                    byte[] frame = respond(ByteBuffer.wrap(in.readNBytes(in.readInt())));
+                    requestCount.incrementAndGet();
+                    client.getOutputStream().write(wire.apply(frame));
+                }
+            } catch (IOException e) {
+                // the client has gone; it may come again
+            }
+        }
+    }
+
+    private byte[] respond(ByteBuffer request) {
+        RequestHeader header = RequestHeader.parse(request);
+        var response = new ListOffsetsResponseData();
+        for (var topic :
+                ListOffsetsRequest.parse(new ByteBufferAccessor(request), header.apiVersion())
+                        .topics()) {
+            var ofTopic =
+                    new ListOffsetsResponseData.ListOffsetsTopicResponse().setName(topic.name());
+            for (var one : topic.partitions()) {
+                ofTopic.partitions()
+                        .add(
+                                new ListOffsetsPartitionResponse()
+                                        .setPartitionIndex(one.partitionIndex())
+                                        .setErrorCode(error.code())
+                                        .setLeaderEpoch(leaderEpoch)
+                                        .setOffset(end + one.partitionIndex()));
+            }
+            response.topics().add(ofTopic);
+        }
+        var head = header.toResponseHeader();
+        ByteBuffer body =
+                RequestUtils.serialize(
+                        head.data(), head.headerVersion(), response, header.apiVersion());
+        return ByteBuffer.allocate(Integer.BYTES + body.remaining())
+                .putInt(body.remaining())
+                .put(body)
+                .array();
+    }
+}
