@@ -3,9 +3,11 @@ package io.cyxcloud.infra.roles;
 import io.cyxcloud.infra.broker.BrokerServer;
 import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.metrics.ProcessMonitor;
+import io.cyxcloud.infra.process.TimeSlices;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The roles of a cluster, in the order in which they start; they stop in the reverse order. A
@@ -14,12 +16,18 @@ import java.util.function.Consumer;
 public enum RoleKind {
     BROKER(
             0,
-            "-Xms96m",
+            "-Xms192m",
+            "-Xmn96m",
             "-Xmx400m",
             "-XX:MaxDirectMemorySize=64m",
             "-XX:ReservedCodeCacheSize=64m"),
     RELAY(0, "-Xmx64m", "-XX:MaxDirectMemorySize=256m", "-XX:ReservedCodeCacheSize=48m"),
-    PLACEMENT(1, "-Xmx256m", "-XX:MaxDirectMemorySize=64m", "-XX:ReservedCodeCacheSize=64m"),
+    PLACEMENT(
+            1,
+            "-Xmn192m",
+            "-Xmx512m",
+            "-XX:MaxDirectMemorySize=64m",
+            "-XX:ReservedCodeCacheSize=64m"),
     // 14 of them; never the small compiler alone, on which vectors crawl
     NODE(2, "-Xmx96m", "-XX:MaxDirectMemorySize=96m", "-XX:ReservedCodeCacheSize=48m"),
     REPAIR(3, "-Xmx192m", "-XX:MaxDirectMemorySize=128m", "-XX:ReservedCodeCacheSize=64m"),
@@ -27,6 +35,14 @@ public enum RoleKind {
     CONSOLE(5, "-Xmx96m", "-XX:MaxDirectMemorySize=48m", "-XX:ReservedCodeCacheSize=48m"),
     PROJECTION(5, "-Xmx256m", "-XX:MaxDirectMemorySize=64m", "-XX:ReservedCodeCacheSize=48m"),
     NOTIFICATIONS(5, "-Xmx128m", "-XX:MaxDirectMemorySize=48m", "-XX:ReservedCodeCacheSize=48m");
+
+    /** Of broker and metadata; the launcher has the same, and says why. */
+    private static final List<String> SHORT_PAUSES =
+            List.of(
+                    "-XX:MaxTenuringThreshold=1",
+                    "-XX:FreqInlineSize=100",
+                    "-XX:InlineSmallCode=1000",
+                    "-XX:MaxInlineLevel=8");
 
     @SuppressWarnings("ImmutableEnumChecker") // List.of is
     private final List<String> javaFlags;
@@ -39,7 +55,9 @@ public enum RoleKind {
     }
 
     public List<String> javaFlags() {
-        return javaFlags;
+        return this == BROKER || this == PLACEMENT
+                ? Stream.concat(javaFlags.stream(), SHORT_PAUSES.stream()).toList()
+                : javaFlags;
     }
 
     /** Where a process of it tells of itself, unless another port is configured. */
@@ -73,6 +91,11 @@ public enum RoleKind {
      * @param ended told, with why, when the role has stopped by itself
      */
     public AutoCloseable start(CyxConfig config, Consumer<String> ended) throws Exception {
+        if (this == BROKER
+                || this == PLACEMENT
+                || this == GATEWAY) { // every request waits for these
+            var _ = TimeSlices.shorten();
+        }
         if (this == BROKER) {
             return BrokerServer.start(config.broker());
         }
