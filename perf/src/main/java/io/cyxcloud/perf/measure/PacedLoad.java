@@ -33,7 +33,16 @@ public final class PacedLoad {
     }
 
     /** What came of it. Rates are of the time until the last operation ended. */
-    public record Result(double perSecond, long p50Ns, long p99Ns, long maxNs, long failed) {}
+    public record Result(double perSecond, long p50Ns, long p99Ns, long maxNs, long failed) {
+        public static Result of(double perSecond, LatencyHistogram times, long failed) {
+            return new Result(
+                    perSecond,
+                    times.quantileNs(0.5),
+                    times.quantileNs(0.99),
+                    times.maxNs(),
+                    failed);
+        }
+    }
 
     /** Runs for so long. */
     public Result run(int perSecond, double seconds) throws InterruptedException {
@@ -55,12 +64,7 @@ public final class PacedLoad {
         }
         double took = (System.nanoTime() - startNs) / 1e9;
         synchronized (times) {
-            return new Result(
-                    times.count() / took,
-                    times.quantileNs(0.5),
-                    times.quantileNs(0.99),
-                    times.maxNs(),
-                    failed.sum());
+            return Result.of(times.count() / took, times, failed.sum());
         }
     }
 

@@ -8,6 +8,7 @@ import io.cyxcloud.events.query.ObjectReply.ObjectWritten;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.infra.process.FolderTree;
+import io.cyxcloud.perf.measure.LatencyHistogram;
 import io.cyxcloud.perf.measure.PacedLoad;
 import io.cyxcloud.placement.client.Metadata;
 import java.io.IOException;
@@ -15,10 +16,13 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
-import java.util.Random;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -33,15 +37,16 @@ import picocli.CommandLine.Spec;
         description = {
             "Measure look-ups, commits and listings of one metadata instance with one broker,",
             "each in a process of its own, over HTTP/2 with mutual TLS; times count from when a",
-            "request was due."
+            "request was due. Each round is a line, with the CPU time of an operation in the",
+            "instance and in the other two; their medians are held against the floors."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class BenchMetadataCommand implements Callable<Integer> {
     private static final String BUCKET = "bench";
-    private static final int WARMUP_KEYS = 20_000;
+    private static final int WARMUP_KEYS = 10_000;
     private static final int WARMUP_STEPS = 3;
 
-    /** What was written is in the chunk tables, too, by then. */
+    /** Of a load before it is measured: what the one before left to do is done by then. */
     private static final int SETTLE_SECONDS = 5;
 
     @Spec CommandSpec spec;
@@ -72,14 +77,25 @@ public final class BenchMetadataCommand implements Callable<Integer> {
             names = "--seconds",
             defaultValue = "10",
             paramLabel = "S",
-            description = "measured time of each load, default ${DEFAULT-VALUE}")
+            description = "time of a round, default ${DEFAULT-VALUE}")
     int seconds;
 
     @Option(
+            names = "--rounds",
+            defaultValue = "3",
+            paramLabel = "N",
+            description = "of each load at each size, default ${DEFAULT-VALUE}")
+    int rounds;
+
+    @Option(names = "--check", description = "exit with 1 when a floor is missed")
+    boolean check;
+
+    @Option(
             names = "--warmup-seconds",
-            defaultValue = "60",
+            defaultValue = "120",
             paramLabel = "S",
-            description = "time before, default ${DEFAULT-VALUE}")
+            description =
+                    "time before, in which the first keys are written; default ${DEFAULT-VALUE}")
     int warmupSeconds;
 
     @Option(
@@ -95,8 +111,9 @@ public final class BenchMetadataCommand implements Callable<Integer> {
         Path folder = Files.createTempDirectory("cyxcloud-bench");
         PrintWriter err = spec.commandLine().getErr();
         try (MetadataCluster cluster = MetadataCluster.start(folder, err::println)) {
-            measure(cluster);
-            return 0;
+            List<Verdict> verdicts = measure(cluster);
+            verdicts.forEach(verdict -> print(verdict.line()));
+            return !check || verdicts.stream().allMatch(Verdict::met) ? 0 : 1;
         } finally {
             deleteTree(folder);
         }
@@ -111,41 +128,68 @@ public final class BenchMetadataCommand implements Callable<Integer> {
             }
             last = count;
         }
-        if (lookups < 1 || commits < 1 || seconds < 1 || warmupSeconds < 1) {
-            throw new ParameterException(spec.commandLine(), "expected rates and times above 0");
+        if (lookups < 1 || commits < 1 || seconds < 1 || rounds < 1 || warmupSeconds < 1) {
+            throw new ParameterException(
+                    spec.commandLine(), "expected rates, rounds and times above 0");
         }
     }
 
-    private void measure(MetadataCluster cluster) throws Exception {
-        Metadata metadata = cluster.metadata();
-        BenchObjects objects = new BenchObjects(createBucket(metadata));
-        BucketId bucket = metadata.bucket(BUCKET).orElseThrow().bucket();
+    private List<Verdict> measure(MetadataCluster cluster) throws Exception {
+        BenchObjects objects = new BenchObjects(createBucket(cluster.metadata()));
         fill(cluster, objects, WARMUP_KEYS);
-        progress("warming up for " + warmupSeconds + " s");
-        for (int i = 0; i < WARMUP_STEPS; i++) {
-            double step = (double) warmupSeconds / WARMUP_STEPS / 2;
-            var _ = lookUp(metadata, bucket, step);
-            var _ = commit(metadata, objects, step);
-            var _ = list(metadata, bucket);
-        }
-        print(
-                "%-10s %-9s %10s %9s %9s %9s %7s"
-                        .formatted("keys", "load", "1/s", "p50 ms", "p99 ms", "max", "failed"));
+        warmUp(cluster.metadata(), objects);
+        print(Round.HEADING);
+        List<Verdict> verdicts = new ArrayList<>();
+        Map<Load, List<Round>> first = new EnumMap<>(Load.class);
         for (long count : keys) {
             fill(cluster, objects, count);
-            var _ = lookUp(metadata, bucket, SETTLE_SECONDS);
-            print(count, "look-ups", lookUp(metadata, bucket, seconds));
-            long startNs = System.nanoTime();
-            long listed = list(metadata, bucket);
-            double took = (System.nanoTime() - startNs) / 1e9;
-            print(
-                    "%-10d %-9s %10.0f  entries, in pages of %d"
-                            .formatted(count, "listing", listed / took, ListQuery.KEYS_MAX));
-            print(count, "commits", commit(metadata, objects, seconds));
+            for (Load load : Load.values()) {
+                List<Round> now = measure(cluster, objects, load);
+                verdicts.add(Verdict.ofSpeed(load, now));
+                List<Round> few = first.putIfAbsent(load, now);
+                if (few != null) {
+                    verdicts.add(Verdict.ofGrowth(load, few, now));
+                }
+            }
         }
         if (restore) { // the instance has to warm up anew after it
-            restore(cluster, bucket);
+            restore(cluster, objects.bucket());
         }
+        return verdicts;
+    }
+
+    private List<Round> measure(MetadataCluster cluster, BenchObjects objects, Load load)
+            throws Exception {
+        var _ = run(cluster.metadata(), objects, load, Math.min(seconds, SETTLE_SECONDS));
+        List<Round> measured = new ArrayList<>();
+        for (int i = 0; i < rounds; i++) {
+            measured.add(
+                    cluster.measure(
+                            written.get(), () -> run(cluster.metadata(), objects, load, seconds)));
+            print(measured.getLast().line(load));
+        }
+        return measured;
+    }
+
+    /** Half of it is commits, so slowly that there are no more keys than are to be measured. */
+    private void warmUp(Metadata metadata, BenchObjects objects) throws InterruptedException {
+        progress("warming up for " + warmupSeconds + " s");
+        double step = (double) warmupSeconds / WARMUP_STEPS;
+        int rate = Math.clamp(2 * (keys.getFirst() - written.get()) / warmupSeconds, 1, commits);
+        for (int i = 0; i < WARMUP_STEPS; i++) {
+            var _ = commit(metadata, objects, rate, step / 2);
+            var _ = list(metadata, objects.bucket(), step / 6);
+            var _ = lookUp(metadata, objects.bucket(), step / 3);
+        }
+    }
+
+    private PacedLoad.Result run(Metadata metadata, BenchObjects objects, Load load, double time)
+            throws InterruptedException {
+        return switch (load) {
+            case LOOK_UPS -> lookUp(metadata, objects.bucket(), time);
+            case LISTING -> list(metadata, objects.bucket(), time / 2);
+            case COMMITS -> commit(metadata, objects, commits, time);
+        };
     }
 
     /** From the log's copy of the state; the process's start is part of it. */
@@ -153,7 +197,7 @@ public final class BenchMetadataCommand implements Callable<Integer> {
         long rows = written.get();
         ListQuery everywhere = new ListQuery(bucket, "", "", "", 1);
         double took = cluster.restore(() -> cluster.metadata().list(everywhere));
-        print("%-10d %-9s %10.0f  rows, %.1f s".formatted(rows, "restore", rows / took, took));
+        print("%-10d %-9s %8.0f  rows, %.1f s".formatted(rows, "restore", rows / took, took));
     }
 
     private static BucketId createBucket(Metadata metadata) {
@@ -183,9 +227,8 @@ public final class BenchMetadataCommand implements Callable<Integer> {
         long startNs = System.nanoTime();
         objects.append(cluster.log(), from, count);
         written.set(count);
-        BucketId bucket = cluster.metadata().bucket(BUCKET).orElseThrow().bucket();
         // a read waits until everything before it is folded, in every partition
-        ListQuery everywhere = new ListQuery(bucket, "", "", "", 1);
+        ListQuery everywhere = new ListQuery(objects.bucket(), "", "", "", 1);
         MetadataCluster.awaitAnswer(() -> cluster.metadata().list(everywhere));
         progress(
                 "%d commits folded, %.0f/s"
@@ -197,10 +240,10 @@ public final class BenchMetadataCommand implements Callable<Integer> {
     private PacedLoad.Result lookUp(Metadata metadata, BucketId bucket, double time)
             throws InterruptedException {
         long count = written.get();
-        long[] numbers = new Random(1).longs(1 << 16, 0, count).toArray();
         return new PacedLoad(
-                        i -> {
-                            String key = BenchObjects.key(numbers[(int) (i % numbers.length)]);
+                        _ -> {
+                            String key =
+                                    BenchObjects.key(ThreadLocalRandom.current().nextLong(count));
                             if (metadata.find(bucket, key, null).row() == null) {
                                 throw new IllegalStateException(key + " is missing");
                             }
@@ -208,7 +251,7 @@ public final class BenchMetadataCommand implements Callable<Integer> {
                 .run(lookups, time);
     }
 
-    private PacedLoad.Result commit(Metadata metadata, BenchObjects objects, double time)
+    private PacedLoad.Result commit(Metadata metadata, BenchObjects objects, int rate, double time)
             throws InterruptedException {
         return new PacedLoad(
                         _ -> {
@@ -217,33 +260,24 @@ public final class BenchMetadataCommand implements Callable<Integer> {
                                 throw new IllegalStateException("refused: " + reply);
                             }
                         })
-                .run(commits, time);
+                .run(rate, time);
     }
 
-    /** Lists everything, and returns how many keys there were. */
-    private static long list(Metadata metadata, BucketId bucket) {
+    /** Lists everything, again and again until the time is over. */
+    private static PacedLoad.Result list(Metadata metadata, BucketId bucket, double time) {
+        LatencyHistogram pages = new LatencyHistogram();
+        long startNs = System.nanoTime();
         long listed = 0;
         String after = "";
-        ObjectPage page;
         do {
-            page = metadata.list(new ListQuery(bucket, "", "", after, ListQuery.KEYS_MAX));
+            long askedNs = System.nanoTime();
+            ObjectPage page =
+                    metadata.list(new ListQuery(bucket, "", "", after, ListQuery.KEYS_MAX));
+            pages.record(System.nanoTime() - askedNs);
             listed += page.entries().size();
-            after = page.nextStartAfter();
-        } while (page.truncated());
-        return listed;
-    }
-
-    private void print(long count, String load, PacedLoad.Result result) {
-        print(
-                "%-10d %-9s %10.0f %9.2f %9.2f %9.1f %7d"
-                        .formatted(
-                                count,
-                                load,
-                                result.perSecond(),
-                                result.p50Ns() / 1e6,
-                                result.p99Ns() / 1e6,
-                                result.maxNs() / 1e6,
-                                result.failed()));
+            after = page.truncated() ? page.nextStartAfter() : "";
+        } while (!after.isEmpty() || System.nanoTime() - startNs < time * 1e9);
+        return PacedLoad.Result.of(listed * 1e9 / (System.nanoTime() - startNs), pages, 0);
     }
 
     private void print(String line) {

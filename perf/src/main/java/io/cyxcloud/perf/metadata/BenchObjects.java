@@ -40,6 +40,10 @@ final class BenchObjects {
         this.bucket = bucket;
     }
 
+    BucketId bucket() {
+        return bucket;
+    }
+
     /** Keys as applications choose them: a folder of a thousand, and a name. */
     static String key(long number) {
         return "folder-%06d/object-%09d".formatted(number / 1_000, number);

@@ -8,6 +8,9 @@ import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.dev.DevCluster;
 import io.cyxcloud.infra.pki.ClusterAuthority;
 import io.cyxcloud.infra.process.FolderTree;
+import io.cyxcloud.infra.process.TimeSlices;
+import io.cyxcloud.perf.measure.PacedLoad;
+import io.cyxcloud.perf.measure.ProcessTable;
 import io.cyxcloud.placement.client.Metadata;
 import io.cyxcloud.placement.client.MetadataUnavailableException;
 import io.cyxcloud.placement.client.QueryEndpoint;
@@ -19,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -78,6 +82,7 @@ final class MetadataCluster implements AutoCloseable {
 
     private static MetadataCluster connect(DevCluster cluster, Path folder, CyxConfig config)
             throws Exception {
+        var _ = TimeSlices.shorten(); // as a gateway does
         TlsFiles tls =
                 ClusterAuthority.openOrCreate(folder.resolve("pki"), Clock.systemUTC())
                         .issue(new PeerIdentity(PeerRole.GATEWAY, "bench"), List.of());
@@ -118,6 +123,20 @@ final class MetadataCluster implements AutoCloseable {
         cluster.start(INSTANCE);
         awaitAnswer(question);
         return (System.nanoTime() - startNs) / 1e9;
+    }
+
+    /** Runs a load, and takes the processes' CPU time meanwhile. */
+    Round measure(long keys, Callable<PacedLoad.Result> load) throws Exception {
+        List<Long> instance = List.of(cluster.pid(INSTANCE));
+        List<Long> all = List.of(ProcessHandle.current().pid());
+        ProcessTable before = ProcessTable.read();
+        long startNs = System.nanoTime();
+        PacedLoad.Result result = load.call();
+        double took = (System.nanoTime() - startNs) / 1e9;
+        ProcessTable after = ProcessTable.read();
+        double ofInstance = after.cpuSecondsOf(instance) - before.cpuSecondsOf(instance);
+        double ofAll = after.cpuSecondsOf(all) - before.cpuSecondsOf(all);
+        return new Round(keys, result, ofInstance / took, (ofAll - ofInstance) / took);
     }
 
     Metadata metadata() {
