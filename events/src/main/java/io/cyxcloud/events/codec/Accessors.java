@@ -24,6 +24,15 @@ final class Accessors {
         }
     }
 
+    /** Of a class of this package. */
+    static MethodHandle method(Class<?> type, String name, Class<?>... parameters) {
+        try {
+            return MethodHandles.lookup().unreflect(type.getDeclaredMethod(name, parameters));
+        } catch (NoSuchMethodException | IllegalAccessException e) {
+            throw new IllegalStateException(type + " has no " + name, e);
+        }
+    }
+
     static MethodHandle constructor(Class<?> type, Class<?>... parameters) {
         try {
             Constructor<?> constructor = type.getDeclaredConstructor(parameters);

@@ -2,6 +2,7 @@ package io.cyxcloud.events.codec;
 
 import java.io.IOException;
 import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
@@ -25,12 +26,27 @@ final class RecordMapping implements Mapping {
      */
     private record Part(MethodHandle accessor, int index, int position, Mapping mapping) {}
 
+    private static final MethodHandle READ = Accessors.method(Mapping.class, "read", Decoder.class);
+    private static final MethodHandle WRITE =
+            Accessors.method(Mapping.class, "write", Object.class, Encoder.class);
+    private static final MethodHandle CONSTRUCT =
+            Accessors.method(
+                    RecordMapping.class,
+                    "construct",
+                    MethodHandle.class,
+                    Class.class,
+                    Object[].class);
+
     private final Class<?> type;
     private final MethodHandle avroConstructor;
     private final MethodHandle constructor;
 
     /** In the order of the schema's fields. */
     private final Part[] parts;
+
+    // Made on first use. Two threads may each make one; either's is right.
+    private @Nullable MethodHandle reader;
+    private @Nullable MethodHandle writer;
 
     private RecordMapping(
             Class<?> type, MethodHandle avroConstructor, MethodHandle constructor, Part[] parts) {
@@ -112,9 +128,7 @@ final class RecordMapping implements Mapping {
     public void write(@Nullable Object value, Encoder out) throws IOException {
         Object whole = Objects.requireNonNull(value);
         try {
-            for (Part part : parts) {
-                part.mapping.write((@Nullable Object) part.accessor.invokeExact(whole), out);
-            }
+            writer().invokeExact(whole, out);
         } catch (RuntimeException | IOException | Error e) {
             throw e;
         } catch (Throwable e) {
@@ -124,11 +138,63 @@ final class RecordMapping implements Mapping {
 
     @Override
     public Object read(Decoder in) throws IOException {
-        @Nullable Object[] arguments = new @Nullable Object[parts.length];
-        for (Part part : parts) {
-            arguments[part.index] = part.mapping.read(in);
+        try {
+            return (Object) reader().invokeExact(in);
+        } catch (RuntimeException | IOException | Error e) {
+            throw e;
+        } catch (Throwable e) {
+            throw new IllegalStateException(type + " does not fit its schema", e);
         }
-        return construct(constructor, type, arguments);
+    }
+
+    /**
+     * All parts as one handle, in which their accessors and mappings are constants: the compiler
+     * makes straight code of it, where a loop has three or four indirect calls a field.
+     */
+    private MethodHandle writer() {
+        MethodHandle all = writer;
+        if (all == null) {
+            all = MethodHandles.empty(WRITE.type().dropParameterTypes(0, 1));
+            for (Part part : Arrays.asList(parts).reversed()) {
+                all =
+                        MethodHandles.foldArguments(
+                                all,
+                                MethodHandles.filterArguments(
+                                        WRITE.bindTo(part.mapping), 0, part.accessor));
+            }
+            writer = all;
+        }
+        return all;
+    }
+
+    /** As {@link #writer}: each part is read into its place among the constructor's arguments. */
+    private MethodHandle reader() {
+        MethodHandle all = reader;
+        if (all == null) {
+            all =
+                    MethodHandles.dropArguments(
+                            MethodHandles.insertArguments(CONSTRUCT, 0, constructor, type),
+                            1,
+                            Decoder.class);
+            for (Part part : Arrays.asList(parts).reversed()) {
+                MethodHandle set =
+                        MethodHandles.insertArguments(
+                                MethodHandles.arrayElementSetter(Object[].class), 1, part.index);
+                all =
+                        MethodHandles.foldArguments(
+                                all,
+                                MethodHandles.filterArguments(set, 1, READ.bindTo(part.mapping)));
+            }
+            all =
+                    MethodHandles.foldArguments(
+                            all,
+                            MethodHandles.insertArguments(
+                                    MethodHandles.arrayConstructor(Object[].class),
+                                    0,
+                                    parts.length));
+            reader = all;
+        }
+        return all;
     }
 
     static Object construct(MethodHandle canonical, Class<?> type, @Nullable Object[] arguments) {
