@@ -48,6 +48,7 @@ public final class BrokerServer implements AutoCloseable {
         } catch (IOException e) {
             throw new OperatorException("broker folder " + folder + " cannot be written: " + e, e);
         }
+        RequestHistograms.register();
         KafkaRaftServer server =
                 new KafkaRaftServer(
                         KafkaConfig.fromProps(properties(config, folder), false), Time.SYSTEM);
