@@ -11,15 +11,13 @@ import java.time.Duration;
  * @param sessionTimeout an instance that is silent for so long loses its partitions; brokers refuse
  *     less than their {@code group.min.session.timeout.ms}, 6 s unless configured
  * @param replicas of the stores' changelogs
+ * @param threads of this instance that fold, each a member of the group
  */
-public record GroupConfig(int standbys, String rack, Duration sessionTimeout, int replicas) {
+public record GroupConfig(
+        int standbys, String rack, Duration sessionTimeout, int replicas, int threads) {
     public static final int STANDBYS_MAX = 2;
     public static final Duration SESSION_TIMEOUT_MIN = Duration.ofSeconds(3);
-    public static final Duration SESSION_TIMEOUT_USUAL = Duration.ofSeconds(6);
     public static final Duration SESSION_TIMEOUT_MAX = Duration.ofSeconds(30);
-
-    /** One instance, one broker. */
-    public static final GroupConfig ALONE = new GroupConfig(0, "", SESSION_TIMEOUT_USUAL, 1);
 
     public GroupConfig {
         if (standbys < 0 || standbys > STANDBYS_MAX) {
@@ -29,6 +27,9 @@ public record GroupConfig(int standbys, String rack, Duration sessionTimeout, in
                 || sessionTimeout.compareTo(SESSION_TIMEOUT_MAX) > 0) {
             throw new IllegalArgumentException(
                     "sessionTimeout " + sessionTimeout.toSeconds() + "s: expected 3s..30s");
+        }
+        if (threads < 1) {
+            throw new IllegalArgumentException("threads " + threads + ": expected 1 or more");
         }
         if (replicas < 1) {
             throw new IllegalArgumentException("replicas " + replicas + ": expected 1 or more");

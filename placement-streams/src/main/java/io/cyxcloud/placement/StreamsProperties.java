@@ -24,14 +24,17 @@ import org.apache.kafka.streams.StreamsConfig;
 final class StreamsProperties {
     static final String APPLICATION_ID = "cyx-placement";
 
-    /** That fold. */
-    private static final int THREADS = 2;
-
     /**
-     * So often derived events become visible. Chunk partitions get them all at once, and commands
-     * wait while they are folded; at half of this the transactions cost what that saves.
+     * So often derived events become visible. The end of a transaction holds its thread up for some
+     * 8 ms and costs broker and instance as much as a dozen commands, however little is in it.
      */
-    private static final int COMMIT_INTERVAL_MS = 100;
+    private static final int COMMIT_INTERVAL_MS = 400;
+
+    /** Of all threads together: what they have written and no broker has yet. */
+    private static final long UNSENT_BYTES_MAX = 128L << 20;
+
+    /** Each further batch for a partition is a further request. */
+    private static final int BATCH_BYTES = 32 << 10;
 
     /** Of the session timeout: so many heartbeats may be lost. */
     private static final int HEARTBEATS_PER_SESSION = 6;
@@ -48,9 +51,6 @@ final class StreamsProperties {
 
     /** A broker that does not answer is given up for another one. */
     private static final int REQUEST_TIMEOUT_MS = 3_000;
-
-    /** Holds what a transaction has for a partition: each further batch is a further request. */
-    private static final int BATCH_BYTES = 64 << 10;
 
     /** Inline objects have up to 16 KiB: 500 of them are 8 MiB a partition. */
     private static final int RECORDS_BUFFERED_PER_PARTITION = 500;
@@ -74,10 +74,13 @@ final class StreamsProperties {
         p.put(StreamsConfig.CLIENT_ID_CONFIG, APPLICATION_ID + "-" + config.name());
         p.put(StreamsConfig.PROCESSING_GUARANTEE_CONFIG, StreamsConfig.EXACTLY_ONCE_V2);
         p.put(StreamsConfig.APPLICATION_SERVER_CONFIG, config.endpoint().toString());
-        p.put(StreamsConfig.NUM_STREAM_THREADS_CONFIG, THREADS);
+        p.put(StreamsConfig.NUM_STREAM_THREADS_CONFIG, config.group().threads());
         p.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, COMMIT_INTERVAL_MS);
         p.put(StreamsConfig.BUFFERED_RECORDS_PER_PARTITION_CONFIG, RECORDS_BUFFERED_PER_PARTITION);
         p.put(StreamsConfig.producerPrefix("compression.type"), "lz4");
+        p.put(
+                StreamsConfig.producerPrefix("buffer.memory"),
+                UNSENT_BYTES_MAX / config.group().threads());
         p.put(StreamsConfig.producerPrefix("batch.size"), BATCH_BYTES);
         p.put(StreamsConfig.producerPrefix("max.request.size"), Topics.RECORD_BYTES_MAX);
         p.put(StreamsConfig.consumerPrefix(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG), "earliest");

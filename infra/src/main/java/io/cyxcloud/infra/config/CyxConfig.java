@@ -162,6 +162,10 @@ public record CyxConfig(
                     @Default("1")
                     @Range(min = 0, max = 2)
                     int standbys,
+            @Doc("threads that fold; best one for each object and chunk partition that it owns")
+                    @Default("8")
+                    @Range(min = 1, max = 32)
+                    int threads,
             @Doc("rack it stands in; standbys go to other ones where there are any") @Default("")
                     String rack,
             @Doc(

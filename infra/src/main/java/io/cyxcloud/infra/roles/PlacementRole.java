@@ -58,7 +58,8 @@ final class PlacementRole {
                     config.placement().standbys(),
                     config.placement().rack(),
                     config.placement().sessionTimeout(),
-                    config.kafka().replicationFactor());
+                    config.kafka().replicationFactor(),
+                    config.placement().threads());
         } catch (IllegalArgumentException e) {
             throw new OperatorException("placement: " + e.getMessage(), e);
         }

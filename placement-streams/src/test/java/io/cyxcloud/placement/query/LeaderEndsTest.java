@@ -1,6 +1,5 @@
 package io.cyxcloud.placement.query;
 
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -8,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
@@ -24,8 +24,7 @@ class LeaderEndsTest {
 
     private final ScriptedBroker broker = new ScriptedBroker(1);
     private final LeaderEnds ends =
-            new LeaderEnds(
-                    broker.node(), plaintext(), new ConcurrentHashMap<>());
+            new LeaderEnds(broker.node(), plaintext(), new ConcurrentHashMap<>());
 
     private static PlaintextChannelBuilder plaintext() {
         PlaintextChannelBuilder channels = new PlaintextChannelBuilder(null);
