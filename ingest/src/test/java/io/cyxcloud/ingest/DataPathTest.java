@@ -202,6 +202,7 @@ class DataPathTest {
                                     StorageClass.STANDARD,
                                     source(body),
                                     random.nextBoolean() ? size : StreamWriter.UNKNOWN_LENGTH);
+            allStored(stream);
             for (int index : Set.of(6, 9, 11, 13)) { // 9 has most of the label
                 cluster.lose(new ShardId(new ChunkId(stream.stream(), 0), index));
             }
