@@ -9,8 +9,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
+import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
@@ -30,19 +32,22 @@ import java.util.stream.Collectors;
 public final class TlsSnapshot {
     private final TlsFiles files;
     private final List<Object> stamps;
-    private final X509Certificate own;
+    private final List<X509Certificate> chain;
+    private final PrivateKey key;
     private final X509Certificate authority;
     private final Set<BigInteger> revoked;
 
     private TlsSnapshot(
             TlsFiles files,
             List<Object> stamps,
-            X509Certificate own,
+            List<X509Certificate> chain,
+            PrivateKey key,
             X509Certificate authority,
             Set<BigInteger> revoked) {
         this.files = files;
         this.stamps = stamps;
-        this.own = own;
+        this.chain = chain;
+        this.key = key;
         this.authority = authority;
         this.revoked = revoked;
     }
@@ -52,10 +57,10 @@ public final class TlsSnapshot {
         // Before the files: what changes while they are read is found to have changed.
         List<Object> stamps = stamps(files);
         try {
-            X509Certificate own = certificate(files.certificate());
-            requirePair(files, own.getPublicKey());
-            X509Certificate authority = certificate(files.authority());
-            return new TlsSnapshot(files, stamps, own, authority, revoked(files, authority));
+            List<X509Certificate> chain = certificates(files.certificate());
+            PrivateKey key = keyOf(files, chain.getFirst().getPublicKey());
+            X509Certificate authority = certificates(files.authority()).getFirst();
+            return new TlsSnapshot(files, stamps, chain, key, authority, revoked(files, authority));
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new IOException("TLS files of " + files.certificate() + ": " + e.getMessage(), e);
         }
@@ -68,7 +73,17 @@ public final class TlsSnapshot {
 
     /** The process's own certificate. */
     public X509Certificate own() {
-        return own;
+        return chain.getFirst();
+    }
+
+    /** What it shows its peers: its own certificate, and those that follow in the file. */
+    public X509Certificate[] chain() {
+        return chain.toArray(X509Certificate[]::new);
+    }
+
+    /** Of its own certificate. */
+    public PrivateKey key() {
+        return key;
     }
 
     public X509Certificate authority() {
@@ -103,14 +118,18 @@ public final class TlsSnapshot {
         return List.copyOf(stamps);
     }
 
-    private static X509Certificate certificate(Path file)
+    private static List<X509Certificate> certificates(Path file)
             throws IOException, GeneralSecurityException {
-        return (X509Certificate)
+        var found =
                 CertificateFactory.getInstance("X.509")
-                        .generateCertificate(new ByteArrayInputStream(Files.readAllBytes(file)));
+                        .generateCertificates(new ByteArrayInputStream(Files.readAllBytes(file)));
+        if (found.isEmpty()) {
+            throw new CertificateException("no certificate in " + file);
+        }
+        return found.stream().map(X509Certificate.class::cast).toList();
     }
 
-    private static void requirePair(TlsFiles files, PublicKey certified)
+    private static PrivateKey keyOf(TlsFiles files, PublicKey certified)
             throws IOException, GeneralSecurityException {
         String pem = Files.readString(files.key()).replaceAll("-----[A-Z ]+-----|\\s", "");
         var encoded = new PKCS8EncodedKeySpec(Base64.getDecoder().decode(pem));
@@ -127,6 +146,7 @@ public final class TlsSnapshot {
         if (!signature.verify(signed)) {
             throw new IOException(files.key() + " is not the key of " + files.certificate());
         }
+        return key;
     }
 
     private static Set<BigInteger> revoked(TlsFiles files, X509Certificate authority)

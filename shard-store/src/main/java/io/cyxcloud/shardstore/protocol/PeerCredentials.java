@@ -132,15 +132,18 @@ public final class PeerCredentials {
         TlsSnapshot snapshot = TlsSnapshot.read(files);
         PeerTrust trust = PeerTrust.of(snapshot, refusals);
         return switch (side) {
-            case SERVER -> new Loaded(snapshot, PeerTls.server(files, trust), quicServer(trust));
-            case CLIENT -> new Loaded(snapshot, PeerTls.client(files, trust), quicClient(trust));
+            case SERVER ->
+                    new Loaded(
+                            snapshot, PeerTls.server(snapshot, trust), quicServer(snapshot, trust));
+            case CLIENT ->
+                    new Loaded(
+                            snapshot, PeerTls.client(snapshot, trust), quicClient(snapshot, trust));
         };
     }
 
-    private @Nullable QuicSslContext quicServer(PeerTrust trust) {
+    private static @Nullable QuicSslContext quicServer(TlsSnapshot files, PeerTrust trust) {
         return speaksQuic()
-                ? QuicSslContextBuilder.forServer(
-                                files.key().toFile(), null, files.certificate().toFile())
+                ? QuicSslContextBuilder.forServer(files.key(), null, files.chain())
                         .trustManager(trust)
                         .clientAuth(ClientAuth.REQUIRE)
                         .applicationProtocols(PROTOCOL)
@@ -149,10 +152,10 @@ public final class PeerCredentials {
                 : null;
     }
 
-    private @Nullable QuicSslContext quicClient(PeerTrust trust) {
+    private static @Nullable QuicSslContext quicClient(TlsSnapshot files, PeerTrust trust) {
         return speaksQuic()
                 ? QuicSslContextBuilder.forClient()
-                        .keyManager(files.key().toFile(), null, files.certificate().toFile())
+                        .keyManager(files.key(), null, files.chain())
                         .trustManager(trust)
                         .endpointIdentificationAlgorithm(null)
                         .applicationProtocols(PROTOCOL)

@@ -32,36 +32,30 @@ public final class PeerTls {
 
     /** For the side that listens. Throws IOException when a file is unreadable or not PEM. */
     public static SslContext server(TlsFiles files) throws IOException {
-        return server(files, PeerTrust.of(TlsSnapshot.read(files), _ -> {}));
+        TlsSnapshot read = TlsSnapshot.read(files);
+        return server(read, PeerTrust.of(read, _ -> {}));
     }
 
     /** For the side that connects. Throws IOException when a file is unreadable or not PEM. */
     public static SslContext client(TlsFiles files) throws IOException {
-        return client(files, PeerTrust.of(TlsSnapshot.read(files), _ -> {}));
+        TlsSnapshot read = TlsSnapshot.read(files);
+        return client(read, PeerTrust.of(read, _ -> {}));
     }
 
-    static SslContext server(TlsFiles files, PeerTrust trust) throws IOException {
-        try {
-            return build(
-                    SslContextBuilder.forServer(files.certificate().toFile(), files.key().toFile())
-                            .clientAuth(ClientAuth.REQUIRE),
-                    trust);
-        } catch (IllegalArgumentException e) {
-            throw new IOException("TLS files of " + files.certificate() + ": " + e.getMessage(), e);
-        }
+    static SslContext server(TlsSnapshot files, PeerTrust trust) throws IOException {
+        return build(
+                SslContextBuilder.forServer(files.key(), files.chain())
+                        .clientAuth(ClientAuth.REQUIRE),
+                trust);
     }
 
-    static SslContext client(TlsFiles files, PeerTrust trust) throws IOException {
-        try {
-            return build(
-                    SslContextBuilder.forClient()
-                            .keyManager(files.certificate().toFile(), files.key().toFile())
-                            // The identity check takes its place.
-                            .endpointIdentificationAlgorithm(null),
-                    trust);
-        } catch (IllegalArgumentException e) {
-            throw new IOException("TLS files of " + files.certificate() + ": " + e.getMessage(), e);
-        }
+    static SslContext client(TlsSnapshot files, PeerTrust trust) throws IOException {
+        return build(
+                SslContextBuilder.forClient()
+                        .keyManager(files.key(), files.chain())
+                        // The identity check takes its place.
+                        .endpointIdentificationAlgorithm(null),
+                trust);
     }
 
     private static SslContext build(SslContextBuilder builder, PeerTrust trust) throws IOException {
