@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.query;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.net.StandardSocketOptions;
@@ -44,15 +45,19 @@ final class BrokerConnection implements AutoCloseable {
         this.channel = channel;
     }
 
-    /** Connects; the handshakes are left to the first request. */
-    static BrokerConnection open(Node broker, ChannelBuilder security, long untilNs)
+    /**
+     * Connects; the handshakes are left to the first request.
+     *
+     * @param address one of the broker's
+     */
+    static BrokerConnection open(
+            Node broker, InetAddress address, ChannelBuilder security, long untilNs)
             throws IOException {
         Selector selector = Selector.open();
         SocketChannel socket = null;
         try {
             socket = SocketChannel.open().setOption(StandardSocketOptions.TCP_NODELAY, true);
-            socket.socket()
-                    .connect(new InetSocketAddress(broker.host(), broker.port()), leftMs(untilNs));
+            socket.socket().connect(new InetSocketAddress(address, broker.port()), leftMs(untilNs));
             SelectionKey key =
                     socket.configureBlocking(false).register(selector, SelectionKey.OP_READ);
             return new BrokerConnection(

@@ -2,6 +2,7 @@ package io.cyxcloud.placement.query;
 
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topic;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -150,6 +151,7 @@ public final class KafkaLogEnds implements LogEnds {
         LeaderEnds ends =
                 new LeaderEnds(
                         broker,
+                        InetAddress::getAllByName,
                         ClientUtils.createChannelBuilder(security, Time.SYSTEM, new LogContext()),
                         epochs);
         brokers.put(broker.id(), ends);

@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.query;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -8,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.clients.HostResolver;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Asks one broker for the ends of partitions that it leads, from a thread of its own, with one
  * request in flight and not too many a second. Nothing is asked twice: who gets no end looks the
- * leader up anew. Thread-safe.
+ * leader up anew. A name's addresses are tried in turn. Thread-safe.
  */
 final class LeaderEnds implements AutoCloseable {
     /** Well below a broker's session: what it says later it may have said as a deposed leader. */
@@ -45,12 +47,20 @@ final class LeaderEnds implements AutoCloseable {
      */
     private static final int OWN_READS_MAX = 8;
 
+    /** From a connection that never gave an answer to the next, as with Kafka's clients. */
+    static final Duration RECONNECT_AFTER = Duration.ofMillis(50);
+
     private final Node broker;
+    private final HostResolver names;
     private final ChannelBuilder security;
     private final ConcurrentMap<TopicPartition, Integer> epochs;
     private final WaitingEnds waiting = new WaitingEnds();
     private final Thread thread;
-    private @Nullable BrokerConnection connection; // of the thread
+
+    // of the thread
+    private @Nullable BrokerConnection connection;
+    private boolean answered = true; // on the latest connection
+    private int addressIndex;
 
     /**
      * Begins.
@@ -59,8 +69,12 @@ final class LeaderEnds implements AutoCloseable {
      * @param epochs of each partition the latest leader epoch that any broker has answered in
      */
     LeaderEnds(
-            Node broker, ChannelBuilder security, ConcurrentMap<TopicPartition, Integer> epochs) {
+            Node broker,
+            HostResolver names,
+            ChannelBuilder security,
+            ConcurrentMap<TopicPartition, Integer> epochs) {
         this.broker = broker;
+        this.names = names;
         this.security = security;
         this.epochs = epochs;
         this.thread = Thread.ofPlatform().daemon().name("log-ends-" + broker.id()).start(this::run);
@@ -92,7 +106,12 @@ final class LeaderEnds implements AutoCloseable {
                 if (!batch.isEmpty()) {
                     ask(batch);
                 }
-                LockSupport.parkNanos(startNs + EVERY_NS - System.nanoTime());
+                if (answered) {
+                    LockSupport.parkNanos(startNs + EVERY_NS - System.nanoTime());
+                } else {
+                    addressIndex++;
+                    Thread.sleep(RECONNECT_AFTER);
+                }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -120,9 +139,13 @@ final class LeaderEnds implements AutoCloseable {
             throws IOException {
         long untilNs = System.nanoTime() + REQUEST_MAX.toNanos();
         if (connection == null) {
-            connection = BrokerConnection.open(broker, security, untilNs);
+            answered = false;
+            InetAddress[] addresses = names.resolve(broker.host());
+            InetAddress address = addresses[Math.floorMod(addressIndex, addresses.length)];
+            connection = BrokerConnection.open(broker, address, security, untilNs);
         }
         var response = (ListOffsetsResponse) connection.exchange(request(wanted), untilNs);
+        answered = true;
         Map<TopicPartition, ListOffsetsPartitionResponse> said = new HashMap<>();
         for (var topic : response.topics()) {
             for (var one : topic.partitions()) {

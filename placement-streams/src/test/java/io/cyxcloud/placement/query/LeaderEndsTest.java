@@ -3,6 +3,7 @@ package io.cyxcloud.placement.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -23,8 +24,13 @@ class LeaderEndsTest {
     private static final Duration SOON = Duration.ofSeconds(10);
 
     private final ScriptedBroker broker = new ScriptedBroker(1);
+    private volatile List<InetAddress> addresses = List.of(InetAddress.getLoopbackAddress());
     private final LeaderEnds ends =
-            new LeaderEnds(broker.node(), plaintext(), new ConcurrentHashMap<>());
+            new LeaderEnds(
+                    broker.node(),
+                    _ -> addresses.toArray(InetAddress[]::new),
+                    plaintext(),
+                    new ConcurrentHashMap<>());
 
     private static PlaintextChannelBuilder plaintext() {
         PlaintextChannelBuilder channels = new PlaintextChannelBuilder(null);
@@ -61,6 +67,16 @@ class LeaderEndsTest {
             assertThat(meanwhile.join().get(i)).succeedsWithin(SOON).isEqualTo(200L + i % 4);
         }
         assertThat(broker.requestCount).hasValue(2);
+    }
+
+    @Test
+    void theNextAddressOfItsNameIsTriedAfterAPause() {
+        addresses = List.of(InetAddress.ofLiteral("127.0.0.2"), InetAddress.getLoopbackAddress());
+        long startNs = System.nanoTime();
+        assertThat(end(0)).failsWithin(SOON);
+        assertThat(end(0)).succeedsWithin(SOON).isEqualTo(100L);
+        assertThat(Duration.ofNanos(System.nanoTime() - startNs))
+                .isGreaterThan(LeaderEnds.RECONNECT_AFTER);
     }
 
     @Test
