@@ -2,7 +2,6 @@ package io.cyxcloud.placement.streams;
 
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -28,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * go of after that has it.
  */
 final class CoalescingStore extends WrappedStateStore<KeyValueStore<Bytes, byte[]>, Bytes, byte[]>
-        implements KeyValueStore<Bytes, byte[]> {
+        implements BytesStore {
     /** Of remembered keys and held values; then all is written, commit or not. */
     static final int BYTES_MAX = 1 << 20;
 
@@ -65,20 +64,6 @@ final class CoalescingStore extends WrappedStateStore<KeyValueStore<Bytes, byte[
         if (bytes > BYTES_MAX) {
             flushCache();
         }
-    }
-
-    @Override
-    public byte @Nullable [] putIfAbsent(Bytes key, byte[] value) {
-        byte[] before = get(key);
-        if (before == null) {
-            put(key, value);
-        }
-        return before;
-    }
-
-    @Override
-    public void putAll(List<KeyValue<Bytes, byte[]>> rows) {
-        rows.forEach(row -> put(row.key, row.value));
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.cyxcloud.placement.streams;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.NoSuchElementException;
@@ -13,7 +12,6 @@ import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.processor.StateStore;
 import org.apache.kafka.streams.processor.StateStoreContext;
 import org.apache.kafka.streams.state.KeyValueIterator;
-import org.apache.kafka.streams.state.KeyValueStore;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -34,7 +32,7 @@ import org.rocksdb.WriteOptions;
  * and go to RocksDB some ten thousand at a time: a fold looks at few rows often, and a call into
  * RocksDB costs more than the rest of it.
  */
-public final class DiskRows implements KeyValueStore<Bytes, byte[]> {
+public final class DiskRows implements BytesStore {
     private static final long WRITE_BUFFER_BYTES = 32L << 20;
     private static final long CACHE_BYTES = 32L << 20;
     private static final int RECENT_ROWS_MAX = 20_000;
@@ -115,20 +113,6 @@ public final class DiskRows implements KeyValueStore<Bytes, byte[]> {
             unwritten.add(key);
         }
         remember(key, new Recent(value, true));
-    }
-
-    @Override
-    public byte @Nullable [] putIfAbsent(Bytes key, byte[] value) {
-        byte[] before = get(key);
-        if (before == null) {
-            put(key, value);
-        }
-        return before;
-    }
-
-    @Override
-    public void putAll(List<KeyValue<Bytes, byte[]>> entries) {
-        entries.forEach(entry -> put(entry.key, entry.value));
     }
 
     @Override
