@@ -50,6 +50,15 @@ final class Enclave implements AutoCloseable {
         this.subnet = subnet;
     }
 
+    static boolean hasItsTools() {
+        try {
+            run("command -v ip && command -v iptables");
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     /** Throws IOException, with what the system said, when this machine does not let us. */
     static Enclave make() throws IOException {
         int number = (int) (ProcessHandle.current().pid() % 60_000);

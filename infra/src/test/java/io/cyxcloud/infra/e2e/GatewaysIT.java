@@ -87,13 +87,16 @@ class GatewaysIT {
         }
     }
 
-    /** Without root it is skipped, and the report says so; {@code RelayTest} needs none. */
+    /**
+     * Without root or tools it is skipped, and the report says so; {@code RelayTest} needs none.
+     */
     @Test
     @Order(2)
     void aNodeThatNobodyCanConnectToJoinsByARelay() throws Exception {
         assumeThat(System.getProperty("user.name"))
                 .as("only root makes network namespaces")
                 .isEqualTo("root");
+        assumeThat(Enclave.hasItsTools()).as("needs the packages iproute2 and iptables").isTrue();
         try (Enclave enclave = Enclave.make();
                 UnreachableNode node =
                         new UnreachableNode(cluster, folder.resolve("data"), enclave);
