@@ -104,10 +104,7 @@ final class JoinedNode implements AutoCloseable {
                 ChildProcess.start(
                         new ChildProcess.Spec(
                                 id,
-                                Stream.concat(
-                                                RoleKind.NODE.javaFlags().stream(),
-                                                Stream.of("-Djdk.net.hosts.file=" + hosts()))
-                                        .toList(),
+                                ShortLives.flags(RoleKind.NODE, "-Djdk.net.hosts.file=" + hosts()),
                                 List.of("node", "--config", file.toString()),
                                 folder.resolve("node.log"),
                                 folder.resolve("node.pid")));

@@ -66,7 +66,7 @@ class KillIT {
                         TestCluster.start(
                                 data,
                                 "dev.processes=" + PROCESSES,
-                                "dev.javaFlags=", // nodes and gateways need the large compiler
+                                "dev.javaFlags=" + String.join(",", ShortLives.FLAGS),
                                 "dev.restart=false",
                                 "dev.nodes=" + NODES,
                                 "repair.grace=" + LostNodes.GRACE_MS + "ms");
@@ -149,12 +149,18 @@ class KillIT {
                 .until(() -> acknowledged.size() >= before + WRITES_BETWEEN_KILLS);
     }
 
+    /** Clients that try again at once take the cores from the process that they wait for. */
+    private void noteCut(Objects client) {
+        cut.incrementAndGet();
+        Awaitility.await("a gateway").atMost(RECOVERY_MAX).until(client::isListenedTo);
+    }
+
     private void count(Counter counter, Objects reader, Objects writer) {
         while (!done.get()) {
             try {
                 counter.raise(reader, writer);
             } catch (CompletionException unreadable) {
-                cut.incrementAndGet();
+                noteCut(reader);
             }
         }
     }
@@ -169,7 +175,7 @@ class KillIT {
                 objects.put(key, size, CLASS.name());
                 acknowledged.put(key, size);
             } catch (CompletionException refusedOrCut) {
-                cut.incrementAndGet(); // it may be there all the same, and then it must be whole
+                noteCut(objects); // it may be there all the same, and then it must be whole
             }
         }
     }

@@ -7,9 +7,7 @@ import io.cyxcloud.infra.process.ChildProcess;
 import io.cyxcloud.infra.roles.RoleKind;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -43,7 +41,7 @@ class LargeObjectIT {
                 ChildProcess gateway = gateway(cluster, port, folder);
                 S3AsyncClient s3 = cluster.client(URI.create("http://127.0.0.1:" + port));
                 ExecutorService reader = Executors.newSingleThreadExecutor()) {
-            await().atMost(START_MAX).until(() -> isListening(port));
+            await().atMost(START_MAX).until(() -> TestCluster.listens(port));
             s3.createBucket(b -> b.bucket("large")).join();
             var sent = new CheckedInputStream(new Pattern(SIZE), new CRC32C());
             s3.putObject(
@@ -93,14 +91,6 @@ class LargeObjectIT {
                         List.of(RoleKind.GATEWAY.command(), "--config", config.toString()),
                         folder.resolve("gateway.log"),
                         folder.resolve("gateway.pid")));
-    }
-
-    private static boolean isListening(int port) {
-        try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
     }
 
     private static int freePort() throws IOException {

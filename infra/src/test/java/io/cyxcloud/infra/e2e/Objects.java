@@ -24,6 +24,7 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 final class Objects implements AutoCloseable {
     private final S3AsyncClient s3;
     private final String bucket;
+    private final int port;
 
     /** A client that does not retry: the test sees each answer. */
     Objects(TestCluster cluster, String bucket) {
@@ -36,6 +37,7 @@ final class Objects implements AutoCloseable {
 
     Objects(URI endpoint, AwsCredentialsProvider credentials, String bucket, int attemptsMax) {
         this.bucket = bucket;
+        this.port = endpoint.getPort();
         this.s3 =
                 S3AsyncClient.builder()
                         .httpClientBuilder(
@@ -47,6 +49,10 @@ final class Objects implements AutoCloseable {
                         .overrideConfiguration(
                                 c -> c.retryStrategy(s -> s.maxAttempts(attemptsMax)))
                         .build();
+    }
+
+    boolean isListenedTo() {
+        return TestCluster.listens(port);
     }
 
     void createBucket() {

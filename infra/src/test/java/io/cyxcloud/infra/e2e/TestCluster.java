@@ -7,6 +7,8 @@ import io.cyxcloud.infra.config.ConfigLoader;
 import io.cyxcloud.infra.dev.DevCluster;
 import io.cyxcloud.placement.client.ClusterView;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -116,6 +118,15 @@ public final class TestCluster implements AutoCloseable {
     /** What clients of the AWS SDK speak HTTP with. */
     static NettyNioAsyncHttpClient.Builder httpClient() {
         return NettyNioAsyncHttpClient.builder().eventLoopGroup(CLIENT_LOOPS);
+    }
+
+    /** Whether anything does, on loopback. */
+    static boolean listens(int port) {
+        try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     /** Node ids: dc1-n1 and so on. */

@@ -76,7 +76,7 @@ final class UnreachableNode implements AutoCloseable {
                         ChildProcess.start(
                                 new ChildProcess.Spec(
                                         ID.value(),
-                                        RoleKind.NODE.javaFlags(),
+                                        ShortLives.flags(RoleKind.NODE),
                                         List.of("node", "--config", file.toString()),
                                         folder.resolve("node.log"),
                                         folder.resolve("node.pid"))));
