@@ -46,9 +46,6 @@ public final class BenchMetadataCommand implements Callable<Integer> {
     private static final int WARMUP_KEYS = 10_000;
     private static final int WARMUP_STEPS = 3;
 
-    /** Of a load before it is measured: what the one before left to do is done by then. */
-    private static final int SETTLE_SECONDS = 5;
-
     @Spec CommandSpec spec;
 
     @Option(
@@ -160,7 +157,7 @@ public final class BenchMetadataCommand implements Callable<Integer> {
 
     private List<Round> measure(MetadataCluster cluster, BenchObjects objects, Load load)
             throws Exception {
-        var _ = run(cluster.metadata(), objects, load, Math.min(seconds, SETTLE_SECONDS));
+        var _ = run(cluster.metadata(), objects, load, seconds * load.settlingRounds());
         List<Round> measured = new ArrayList<>();
         for (int i = 0; i < rounds; i++) {
             measured.add(

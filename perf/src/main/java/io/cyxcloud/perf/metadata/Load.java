@@ -17,6 +17,14 @@ enum Load {
         this.p99MsBelow = p99MsBelow;
     }
 
+    /**
+     * For how many rounds' time it runs before it is measured. Look-ups follow writes, whose
+     * compactions and compilations go on for a while; commits would add too many keys meanwhile.
+     */
+    double settlingRounds() {
+        return this == LOOK_UPS ? 3 : 0.5;
+    }
+
     /** Whether it is offered at a rate and judged by its times. */
     boolean isPaced() {
         return this != LISTING;
