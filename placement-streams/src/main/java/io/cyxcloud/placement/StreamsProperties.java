@@ -129,6 +129,7 @@ final class StreamsProperties {
     private static void stores(PlacementConfig config, Map<String, Object> p) {
         p.put(StreamsConfig.STATE_DIR_CONFIG, config.stateDir().toString());
         p.put(StreamsConfig.ROCKSDB_CONFIG_SETTER_CLASS_CONFIG, BoundedRocksDb.class);
+        p.put(BoundedRocksDb.BUDGET_CONFIG, config.cacheBytes());
         p.put(StreamsConfig.REPLICATION_FACTOR_CONFIG, config.group().replicas());
         // what one broker stamped by a clock that is ahead, another must take
         p.put(

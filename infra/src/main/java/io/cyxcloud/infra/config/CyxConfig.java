@@ -166,6 +166,11 @@ public record CyxConfig(
                     @Default("8")
                     @Range(min = 1, max = 32)
                     int threads,
+            @Doc(
+                            "memory for rows, beside the heap; 48MiB or more. 0: a 32nd of what machine"
+                                    + " or container has, but 48MiB in a process with other roles")
+                    @Default("0")
+                    ByteSize cache,
             @Doc("rack it stands in; standbys go to other ones where there are any") @Default("")
                     String rack,
             @Doc(

@@ -1,5 +1,6 @@
 package io.cyxcloud.infra.roles;
 
+import com.sun.management.OperatingSystemMXBean;
 import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.metrics.PlacementMeters;
@@ -10,13 +11,37 @@ import io.cyxcloud.placement.PlacementService;
 import io.cyxcloud.placement.client.QueryEndpoint;
 import io.cyxcloud.placement.core.chunk.GarbageLimits;
 import io.cyxcloud.placement.core.membership.MembershipLimits;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 
 /** Starts metadata. */
 final class PlacementRole {
     private static final Duration READY_MAX = Duration.ofSeconds(90);
 
+    /** The rest is for the heap, the page cache, and whatever else runs there. */
+    private static final int MEMORY_PER_CACHE = 32;
+
     private PlacementRole() {}
+
+    /** What is configured, or else a share of the memory. */
+    static long cacheBytes(CyxConfig config, long memoryBytes) {
+        long bytes = config.placement().cache().bytes();
+        if (bytes == 0) {
+            return Math.max(PlacementConfig.CACHE_BYTES_MIN, memoryBytes / MEMORY_PER_CACHE);
+        }
+        if (bytes < PlacementConfig.CACHE_BYTES_MIN) {
+            throw new OperatorException(
+                    "placement.cache: expected 0, or %dMiB or more"
+                            .formatted(PlacementConfig.CACHE_BYTES_MIN >> 20));
+        }
+        return bytes;
+    }
+
+    /** Of the machine, or a container's limit. */
+    private static long memoryBytes() {
+        return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class)
+                .getTotalMemorySize();
+    }
 
     static GarbageLimits garbage(CyxConfig config) {
         long unplacedMs = config.placement().unplacedKept().toMillis();
@@ -74,6 +99,7 @@ final class PlacementRole {
                 new PlacementConfig(
                         name(endpoint),
                         config.placement().dataDir(),
+                        cacheBytes(config, context.hasManyRoles() ? 0 : memoryBytes()),
                         endpoint,
                         TlsSection.files(config.tls()),
                         group(config),

@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.streams;
 
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.streams.state.RocksDBConfigSetter;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -14,7 +15,7 @@ import org.rocksdb.WriteBufferManager;
 
 /**
  * One memory budget for all stores of the process: blocks, indexes, filters and write buffers
- * together stay at about {@link #BUDGET_BYTES}, whatever the number of partitions.
+ * together stay at about what {@link #BUDGET_CONFIG} says, whatever the number of partitions.
  */
 public final class BoundedRocksDb implements RocksDBConfigSetter {
     static {
@@ -23,7 +24,11 @@ public final class BoundedRocksDb implements RocksDBConfigSetter {
         Env.getDefault().lowerThreadPoolCPUPriority(Priority.LOW);
     }
 
-    private static final long BUDGET_BYTES = 48L << 20;
+    /** Among Kafka Streams' properties: bytes, as a Long; without it {@link #BUDGET_BYTES_MIN}. */
+    public static final String BUDGET_CONFIG = "cyxcloud.stores.budget.bytes";
+
+    public static final long BUDGET_BYTES_MIN = 48L << 20;
+
     private static final long WRITE_BUFFERS_BYTES = 16L << 20;
 
     /** A store's own limit; the shared one is what counts. */
@@ -43,22 +48,30 @@ public final class BoundedRocksDb implements RocksDBConfigSetter {
      */
     private static final int CACHE_SHARD_BITS = 2;
 
-    // the budget is charged for write buffers as well
-    private static final Cache CACHE = new LRUCache(BUDGET_BYTES, CACHE_SHARD_BITS, false, 0.2);
-    private static final WriteBufferManager BUFFERS =
-            new WriteBufferManager(WRITE_BUFFERS_BYTES, CACHE);
+    /** By their bytes; Kafka Streams makes a setter for each store. */
+    private static final Map<Long, Budget> BUDGETS = new ConcurrentHashMap<>();
+
+    /** The cache is charged for write buffers as well. */
+    private record Budget(Cache cache, WriteBufferManager buffers) {
+        static Budget of(long bytes) {
+            Cache cache = new LRUCache(bytes, CACHE_SHARD_BITS, false, 0.2);
+            return new Budget(cache, new WriteBufferManager(WRITE_BUFFERS_BYTES, cache));
+        }
+    }
 
     @Override
     public void setConfig(String storeName, Options options, Map<String, Object> configs) {
+        long bytes = (Long) configs.getOrDefault(BUDGET_CONFIG, BUDGET_BYTES_MIN);
+        Budget budget = BUDGETS.computeIfAbsent(bytes, Budget::of);
         BlockBasedTableConfig table = (BlockBasedTableConfig) options.tableFormatConfig();
-        table.setBlockCache(CACHE);
+        table.setBlockCache(budget.cache);
         table.setCacheIndexAndFilterBlocks(true);
         table.setCacheIndexAndFilterBlocksWithHighPriority(true);
         table.setPinTopLevelIndexAndFilter(true);
         table.setPinL0FilterAndIndexBlocksInCache(true);
         table.setFilterPolicy(new BloomFilter(FILTER_BITS_PER_KEY));
         options.setTableFormatConfig(table);
-        options.setWriteBufferManager(BUFFERS);
+        options.setWriteBufferManager(budget.buffers);
         options.setWriteBufferSize(STORE_BUFFER_BYTES);
         options.setMaxWriteBufferNumber(2);
         options.setMemtablePrefixBloomSizeRatio(BUFFER_FILTER_SHARE);
