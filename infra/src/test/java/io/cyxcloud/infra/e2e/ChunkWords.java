@@ -155,7 +155,8 @@ final class ChunkWords {
             switch (event) {
                 case ChunkComplete _, ChunkDegraded _, ChunkLost _ ->
                         last.put(event.chunk(), event);
-                case QuorumSatisfied _, QuorumMissing _, ChunkReleased _, ShardsLeaving _ -> {}
+                case ChunkReleased _ -> last.remove(event.chunk());
+                case QuorumSatisfied _, QuorumMissing _, ShardsLeaving _ -> {}
             }
         }
         return last;

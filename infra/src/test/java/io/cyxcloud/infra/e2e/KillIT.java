@@ -69,6 +69,10 @@ class KillIT {
                                 "dev.javaFlags=" + String.join(",", ShortLives.FLAGS),
                                 "dev.restart=false",
                                 "dev.nodes=" + NODES,
+                                // A kill may cut a push. What is not committed then goes after
+                                // the lease; what is, misses its shard after the horizon.
+                                "ingest.lease=60s",
+                                "placement.horizon=10s",
                                 "repair.grace=" + LostNodes.GRACE_MS + "ms");
                 Objects objects = new Objects(cluster, BUCKET, ATTEMPTS_MAX);
                 Objects once = new Objects(cluster, BUCKET)) {

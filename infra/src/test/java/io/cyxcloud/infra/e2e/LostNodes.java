@@ -105,13 +105,15 @@ final class LostNodes implements AutoCloseable {
         assertThat(differences("--deep")).isEmpty();
     }
 
-    private void awaitWhole(List<String> victims) {
+    private void awaitWhole(List<String> victims) throws Exception {
         try {
             Awaitility.await("full redundancy without " + victims)
                     .atMost(WHOLE_MAX)
                     .until(this::isWhole);
         } catch (ConditionTimeoutException e) {
-            throw new AssertionError(e.getMessage() + "\n" + words.whyNotWhole(), e);
+            JsonNode counted = status.look().get("redundancy");
+            throw new AssertionError(
+                    "%s %s%n%s".formatted(e.getMessage(), counted, words.whyNotWhole()), e);
         }
     }
 
