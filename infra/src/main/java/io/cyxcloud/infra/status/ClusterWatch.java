@@ -114,10 +114,11 @@ public final class ClusterWatch implements AutoCloseable {
 
     @Override
     public void close() {
-        feed.closeIdle();
-        rates.close();
-        counts.close();
-        view.close();
+        try (view;
+                counts;
+                rates) { // a consumer's close throws on an interrupted thread
+            feed.closeIdle();
+        }
     }
 
     private void accept(EventFeed.Entry entry) {

@@ -5,16 +5,18 @@ import io.cyxcloud.events.repair.RepairEvent;
 import io.cyxcloud.events.repair.RepairEvent.RepairCancelled;
 import io.cyxcloud.events.repair.RepairEvent.RepairFailed;
 import io.cyxcloud.events.repair.RepairEvent.ShardRelocated;
+import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ShardId;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 
 /**
  * Folds repair commands and their outcomes into what is under way and how fast it goes. The two
- * topics have no order between them: an outcome that comes before its command leaves a row until
- * the lease is over. For one thread.
+ * topics have no order between them: an outcome that is read before its command is known by its
+ * later time. Where clocks differ by more than a repair takes, a row may be missed, or stay until
+ * its lease is over. For one thread.
  */
 public final class RepairsFold {
     /** Rows kept; more chunks than repair works at. The oldest go. */
@@ -22,23 +24,24 @@ public final class RepairsFold {
 
     private final RateWindow rebuilt = RateWindow.ofMinutes();
     private final RateWindow failed = RateWindow.ofMinutes();
-    private final Map<ChunkId, RepairUnderWay> underWay =
-            new LinkedHashMap<>() {
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<ChunkId, RepairUnderWay> eldest) {
-                    return size() > UNDER_WAY_MAX;
-                }
-            };
+    private final SequencedMap<ChunkId, RepairUnderWay> underWay = new LinkedHashMap<>();
+    private final SequencedMap<ShardId, Long> lastOutcomesMs = new LinkedHashMap<>();
 
     /** A command; another attempt takes the place of the one before. */
     public void apply(RepairScheduled command) {
         ChunkId chunk = command.shard().chunk();
         underWay.remove(chunk);
-        underWay.put(
+        List<ShardTarget> open =
+                command.targets().stream().filter(target -> !hasEnded(command, target)).toList();
+        if (open.isEmpty()) {
+            return;
+        }
+        keep(
+                underWay,
                 chunk,
                 new RepairUnderWay(
                         chunk,
-                        command.targets(),
+                        open,
                         command.reason(),
                         command.attempt(),
                         command.atMs(),
@@ -50,13 +53,13 @@ public final class RepairsFold {
         switch (event) {
             case ShardRelocated relocated -> {
                 rebuilt.add(relocated.atMs(), 1);
-                end(relocated.shard());
+                end(relocated.shard(), relocated.atMs());
             }
             case RepairFailed failure -> {
                 failed.add(failure.atMs(), 1);
-                end(failure.shard());
+                end(failure.shard(), failure.atMs());
             }
-            case RepairCancelled cancelled -> end(cancelled.shard());
+            case RepairCancelled cancelled -> end(cancelled.shard(), cancelled.atMs());
         }
     }
 
@@ -76,7 +79,20 @@ public final class RepairsFold {
         return failed.sum(nowMs);
     }
 
-    private void end(ShardId shard) {
+    private boolean hasEnded(RepairScheduled command, ShardTarget target) {
+        ShardId shard = new ShardId(command.shard().chunk(), target.index());
+        return lastOutcomesMs.getOrDefault(shard, 0L) > command.atMs();
+    }
+
+    private static <K, V> void keep(SequencedMap<K, V> rows, K key, V value) {
+        rows.putLast(key, value);
+        if (rows.size() > UNDER_WAY_MAX) {
+            rows.pollFirstEntry();
+        }
+    }
+
+    private void end(ShardId shard, long atMs) {
+        keep(lastOutcomesMs, shard, atMs);
         underWay.computeIfPresent(
                 shard.chunk(),
                 (_, repair) -> {

@@ -79,6 +79,18 @@ class StatusFoldsTest {
     }
 
     @Test
+    void anOutcomeThatIsReadFirstEndsItsCommandAndNoLaterOne() {
+        RepairsFold fold = new RepairsFold();
+        fold.apply(new ShardRelocated(shard(1, 0), node(1), node(0), T + 5));
+        fold.apply(new RepairFailed(shard(2, 0), node(0), 1, "no room", T - 5));
+
+        fold.apply(command(1, 1, 0));
+        fold.apply(command(2, 2, 0));
+
+        assertThat(fold.underWay(T)).extracting(RepairUnderWay::chunk).containsExactly(chunk(2));
+    }
+
+    @Test
     void aRepairWhoseLeaseIsOverIsNot() {
         RepairsFold fold = new RepairsFold();
         fold.apply(command(1, 1, 0));
