@@ -86,8 +86,9 @@ final class Meter<A> {
         }
     }
 
+    /** A copy: {@link #read} may rehash the table, and its iterator would not notice. */
     Set<A> accounts() {
-        return accounts.keySet();
+        return Set.copyOf(accounts.keySet());
     }
 
     Reading read(A who, int day) {

@@ -102,6 +102,26 @@ class UsageFoldTest {
                         new AccountUsage(AccountKind.TENANT, "o1", 0, 1, 10));
     }
 
+    /** At some sizes a hash table grows when it is only asked for what it has. */
+    @Test
+    void eachBucketCountsOnceHoweverManyThereAre() {
+        CommandId command = new CommandId(new UUID(0, 0));
+        Days days = Days.of(Day.of(0), Day.of(0));
+        for (int count = 1; count <= 400; count++) {
+            Buckets buckets = new Buckets();
+            UsageFold fold = new UsageFold(days, buckets, new NodeTimes(), new FewSizes());
+            for (int i = 0; i < count; i++) {
+                BucketId bucket = new BucketId(new UUID(0, 16L * i * i + i % 16));
+                buckets.apply(new BucketCreated(command, "b", bucket, "o", "", 0, false), i);
+                fold.apply(request(), i);
+            }
+
+            assertThat(fold.statements().getFirst().lines())
+                    .containsExactly(
+                            new AccountUsage(AccountKind.TENANT, "o", 0, count, 10L * count));
+        }
+    }
+
     private static AccessRecord request() {
         return new AccessRecord(
                 "", 0, 1, "GET", "", "b", "", "", 200, "", false, 0, 10, "", "", "", false, "");
