@@ -14,7 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
-import org.assertj.core.api.Condition;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
-import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
@@ -110,15 +109,12 @@ class GatewaysIT {
     private static void oneOfManyCreators(Objects here, Objects there) {
         for (int round = 0; round < CREATED; round++) {
             String key = "created/" + round;
-            List<CompletableFuture<Outcome>> rivals =
+            List<CompletableFuture<Boolean>> rivals =
                     IntStream.range(0, RIVALS)
                             .mapToObj(i -> (i % 2 == 0 ? here : there).createOnly(key, 100 + i))
-                            .map(put -> put.handle((_, failure) -> outcome(failure)))
+                            .map(put -> put.handle((_, failure) -> won(failure)))
                             .toList();
-            List<Outcome> outcomes = rivals.stream().map(CompletableFuture::join).toList();
-            assertThat(outcomes).areAtMost(1, new Condition<>(Outcome.WON::equals, "won"));
-            assertThat(outcomes)
-                    .areAtLeastOne(new Condition<>(o -> o != Outcome.LOST, "won, or may have"));
+            assertThat(rivals).map(CompletableFuture::join).containsOnlyOnce(true);
         }
     }
 
@@ -144,25 +140,15 @@ class GatewaysIT {
         counter.check(there);
     }
 
-    private enum Outcome {
-        WON,
-        LOST,
-        /** The connection broke, as one does that was idle: it may have won. */
-        UNKNOWN
-    }
-
-    private static Outcome outcome(@org.jspecify.annotations.Nullable Throwable failure) {
+    private static boolean won(@Nullable Throwable failure) {
         if (failure == null) {
-            return Outcome.WON;
+            return true;
         }
         Throwable cause = failure instanceof CompletionException e ? e.getCause() : failure;
-        if (cause instanceof SdkClientException) {
-            return Outcome.UNKNOWN;
-        }
         assertThat(cause)
                 .isInstanceOfSatisfying(
                         S3Exception.class, e -> assertThat(e.statusCode()).isEqualTo(412));
-        return Outcome.LOST;
+        return false;
     }
 
     private static AutoCloseable secondGateway(TestCluster cluster, int port) throws Exception {

@@ -22,6 +22,9 @@ import software.amazon.awssdk.services.s3.model.S3Object;
  * keeping them.
  */
 final class Objects implements AutoCloseable {
+    private final SteadyHttpClient http =
+            new SteadyHttpClient(
+                    TestCluster.httpClient().readTimeout(Duration.ofSeconds(60)).build());
     private final S3AsyncClient s3;
     private final String bucket;
     private final int port;
@@ -40,8 +43,7 @@ final class Objects implements AutoCloseable {
         this.port = endpoint.getPort();
         this.s3 =
                 S3AsyncClient.builder()
-                        .httpClientBuilder(
-                                TestCluster.httpClient().readTimeout(Duration.ofSeconds(60)))
+                        .httpClient(http)
                         .endpointOverride(endpoint)
                         .region(Region.US_EAST_1)
                         .credentialsProvider(credentials)
@@ -159,5 +161,6 @@ final class Objects implements AutoCloseable {
     @Override
     public void close() {
         s3.close();
+        http.close();
     }
 }
