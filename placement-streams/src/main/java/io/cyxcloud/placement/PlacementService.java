@@ -1,5 +1,6 @@
 package io.cyxcloud.placement;
 
+import io.cyxcloud.placement.streams.StreamsClients;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.FaultPauses;
 import io.cyxcloud.events.log.KafkaAccess;
@@ -67,7 +68,7 @@ public final class PlacementService implements AutoCloseable {
         streams =
                 new KafkaStreams(
                         PlacementTopology.build(served, limits(config.rules(), kafka, log)),
-                        StreamsProperties.of(config, kafka));
+                        StreamsProperties.of(config, kafka), new StreamsClients());
         streams.setUncaughtExceptionHandler(fault -> {
             pauses.pause(fault);
             return StreamThreadExceptionResponse.REPLACE_THREAD;

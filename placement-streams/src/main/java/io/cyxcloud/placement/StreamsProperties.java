@@ -92,7 +92,7 @@ final class StreamsProperties {
             group(config.group(), p);
         }
         stores(config, p);
-        return kafka.with(p);
+        return kafka.prompt().with(p);
     }
 
     private static void session(Duration timeout, Map<String, Object> p) {
@@ -112,14 +112,11 @@ final class StreamsProperties {
 
     private static void group(GroupConfig group, Map<String, Object> p) {
         p.put(StreamsConfig.producerPrefix("transaction.timeout.ms"), TRANSACTION_TIMEOUT_MS);
-        p.put(StreamsConfig.producerPrefix("request.timeout.ms"), REQUEST_TIMEOUT_MS);
+        p.put(StreamsConfig.REQUEST_TIMEOUT_MS_CONFIG, REQUEST_TIMEOUT_MS);
         p.put(StreamsConfig.NUM_STANDBY_REPLICAS_CONFIG, group.standbys());
         p.put(StreamsConfig.ACCEPTABLE_RECOVERY_LAG_CONFIG, RECOVERY_LAG_MAX_RECORDS);
         p.put(StreamsConfig.MAX_WARMUP_REPLICAS_CONFIG, WARMUPS_MAX);
         p.put(StreamsConfig.PROBING_REBALANCE_INTERVAL_MS_CONFIG, WARMUP_PROBE_MS);
-        p.put(
-                StreamsConfig.consumerPrefix(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG),
-                REQUEST_TIMEOUT_MS);
         if (!group.rack().isEmpty()) {
             p.put(StreamsConfig.CLIENT_TAG_PREFIX + RACK_TAG, group.rack());
             p.put(StreamsConfig.RACK_AWARE_ASSIGNMENT_TAGS_CONFIG, RACK_TAG);

@@ -1,5 +1,6 @@
 package io.cyxcloud.repair;
 
+import io.cyxcloud.placement.streams.StreamsClients;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.FaultPauses;
@@ -95,7 +96,7 @@ public final class RepairService implements AutoCloseable {
                 new KafkaStreams(
                         RepairTopology.build(
                                 config.limits(), new RepairLoad(config.budget(), pace), map),
-                        kafka.with(streamsProperties(config)));
+                        kafka.prompt().with(streamsProperties(config)), new StreamsClients());
         FaultPauses pauses = new FaultPauses("a stream thread of repair");
         streams.setUncaughtExceptionHandler(fault -> {
             pauses.pause(fault);

@@ -37,7 +37,7 @@ public final class EventTail<T> implements AutoCloseable {
         this.topic = topic;
         this.codec = AvroCodec.ofEvents(topic.valueType());
         this.consumer =
-                kafka.reader(
+                kafka.prompt().reader(
                         Map.of(
                                 "auto.offset.reset",
                                 from == From.NOW ? "latest" : "earliest",

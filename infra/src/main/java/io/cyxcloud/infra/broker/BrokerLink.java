@@ -38,11 +38,7 @@ public final class BrokerLink implements AutoCloseable {
                                 .with(
                                         Map.of(
                                                 "client.id",
-                                                "cyxcloud-admin",
-                                                "reconnect.backoff.ms",
-                                                50,
-                                                "reconnect.backoff.max.ms",
-                                                500)));
+                                                "cyxcloud-admin", "reconnect.backoff.max.ms", 500)));
     }
 
     /** How the event log's clients reach the brokers. */

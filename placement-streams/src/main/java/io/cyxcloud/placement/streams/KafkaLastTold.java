@@ -75,6 +75,6 @@ public final class KafkaLastTold implements LastTold {
     }
 
     private KafkaConsumer<byte[], byte[]> consumer() {
-        return kafka.reader(Map.of("auto.offset.reset", "earliest"));
+        return kafka.prompt().reader(Map.of("auto.offset.reset", "earliest"));
     }
 }

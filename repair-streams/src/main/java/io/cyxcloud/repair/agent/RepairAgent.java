@@ -68,7 +68,7 @@ public final class RepairAgent implements AutoCloseable {
     }
 
     private static Consumer<byte[], byte[]> consumer(KafkaAccess kafka, int repairsInFlightMax) {
-        return kafka.reader(
+        return kafka.prompt().reader(
                 Map.of(
                         "group.id",
                         GROUP,
