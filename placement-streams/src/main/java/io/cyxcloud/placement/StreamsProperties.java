@@ -52,6 +52,9 @@ final class StreamsProperties {
     /** A broker that does not answer is given up for another one. */
     private static final int REQUEST_TIMEOUT_MS = 3_000;
 
+    /** Idle clients learn of a lost broker beforehand, not one after the other in a rebalance. */
+    private static final int BROKERS_KNOWN_MS = 2_000;
+
     /** Inline objects have up to 16 KiB: 500 of them are 8 MiB a partition. */
     private static final int RECORDS_BUFFERED_PER_PARTITION = 500;
 
@@ -113,6 +116,7 @@ final class StreamsProperties {
     private static void group(GroupConfig group, Map<String, Object> p) {
         p.put(StreamsConfig.producerPrefix("transaction.timeout.ms"), TRANSACTION_TIMEOUT_MS);
         p.put(StreamsConfig.REQUEST_TIMEOUT_MS_CONFIG, REQUEST_TIMEOUT_MS);
+        p.put(StreamsConfig.METADATA_MAX_AGE_CONFIG, BROKERS_KNOWN_MS);
         p.put(StreamsConfig.NUM_STANDBY_REPLICAS_CONFIG, group.standbys());
         p.put(StreamsConfig.ACCEPTABLE_RECOVERY_LAG_CONFIG, RECOVERY_LAG_MAX_RECORDS);
         p.put(StreamsConfig.MAX_WARMUP_REPLICAS_CONFIG, WARMUPS_MAX);

@@ -28,6 +28,12 @@ public final class BrokerServer implements AutoCloseable {
     /** Of each partition, where there are as many brokers. */
     private static final int REPLICAS_MAX = 3;
 
+    /**
+     * So long the end of a transaction waits for a silent broker before it goes to the new leader.
+     * Its stream thread waits with it, and in a rebalance all others wait for that one.
+     */
+    private static final String PEER_ANSWER_MS_MAX = "5000";
+
     private static final String CONTROLLER_LISTENER = "CONTROLLER";
     private static final String FORMATTED = "meta.properties";
 
@@ -170,6 +176,10 @@ public final class BrokerServer implements AutoCloseable {
                         Map.entry("message.max.bytes", String.valueOf(Topics.RECORD_BYTES_MAX)),
                         // one broker has nobody to hand over to
                         Map.entry("controlled.shutdown.enable", String.valueOf(brokers > 1))));
+        if (brokers > 1) {
+            properties.setProperty("request.timeout.ms", PEER_ANSWER_MS_MAX);
+            properties.setProperty("controller.socket.timeout.ms", PEER_ANSWER_MS_MAX);
+        }
         if (!config.rack().isEmpty()) {
             properties.setProperty("broker.rack", config.rack());
         }

@@ -1,5 +1,6 @@
 package io.cyxcloud.infra.e2e;
 
+import io.cyxcloud.infra.linearizability.Answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.infra.linearizability.Checker;
@@ -106,17 +107,24 @@ class LinearizabilityIT {
     private void disturb(ProcessFaults faults, Random random) throws Exception {
         long endNs = System.nanoTime() + Duration.ofSeconds(SECONDS).toNanos();
         pass(3);
-        for (int round = 0; round == 0 || System.nanoTime() < endNs; round++) {
+        for (int round = 0; ; round++) {
             String killed = faults.anyOf(RoleKind.PLACEMENT);
             killAnInstance(faults, killed);
             // the others own everything until that one has warmed up
             String owner = faults.anyOtherThan(killed, RoleKind.PLACEMENT);
             pauseAnInstance(faults, owner, pauseSeconds(round, random));
-            if (round > 0 && random.nextBoolean()) {
-                pauseABroker(faults, 1 + random.nextInt(15));
+            if (round % 2 == 0) {
+                loseABrokerSilently(faults);
             } else {
-                killABroker(faults);
+                pauseABroker(faults, 1 + random.nextInt(15));
             }
+            String broker = faults.anyOf(RoleKind.BROKER);
+            faults.kill(broker);
+            awaitWrites("killed " + broker);
+            if (System.nanoTime() >= endNs) {
+                return;
+            }
+            faults.start(broker);
         }
     }
 
@@ -148,11 +156,16 @@ class LinearizabilityIT {
         silence("paused " + victim + " for " + seconds + " s", atNs);
     }
 
-    private void killABroker(ProcessFaults faults) throws Exception {
+    /** It closes no connection, and comes back only when the others do without it. */
+    private void loseABrokerSilently(ProcessFaults faults) throws Exception {
         String victim = faults.anyOf(RoleKind.BROKER);
-        faults.kill(victim);
-        faults.start(victim);
-        awaitAnswers();
+        faults.pause(victim);
+        try {
+            awaitWrites("lost " + victim);
+        } finally {
+            faults.wake(victim);
+        }
+        awaitWrites("woke " + victim);
     }
 
     private void pauseABroker(ProcessFaults faults, int seconds) throws Exception {
@@ -160,20 +173,21 @@ class LinearizabilityIT {
         faults.pause(victim);
         pass(seconds);
         faults.wake(victim);
-        awaitAnswers();
+        awaitWrites("woke " + victim + " after " + seconds + " s");
     }
 
-    private void awaitAnswers() {
+    /** Reads alone would not do: they are answered while nothing can be written. */
+    private void awaitWrites(String after) {
         long fromNs = System.nanoTime();
-        Awaitility.await("answers for every key")
+        Awaitility.await(after + ": a write of every key")
                 .atMost(RECOVERY_MAX)
-                .until(() ->
-                        history.keys().stream()
-                                .allMatch(key ->
-                                        history.of(key).stream()
-                                                .anyMatch(one ->
-                                                        one.startNs() > fromNs
-                                                                && one.endNs() < Operation.NEVER)));
+                .until(() -> history.keys().stream().allMatch(key -> isWritten(key, fromNs)));
+        note(after, System.nanoTime() - fromNs);
+    }
+
+    private boolean isWritten(String key, long fromNs) {
+        return history.of(key).stream()
+                .anyMatch(one -> one.startNs() > fromNs && one.answer() instanceof Answer.Done);
     }
 
     private void pass(int seconds) throws InterruptedException {
@@ -185,6 +199,10 @@ class LinearizabilityIT {
     private void silence(String what, long fromNs) {
         long silenceNs = history.longestSilenceNs(fromNs, System.nanoTime());
         longestSilenceNs = Math.max(longestSilenceNs, silenceNs);
+        note(what, silenceNs);
+    }
+
+    private void note(String what, long silenceNs) {
         silences.add("%s: %.1f s".formatted(what, silenceNs / 1e9));
         LOG.info("{}", silences.getLast());
     }
