@@ -1,6 +1,5 @@
 package io.cyxcloud.placement;
 
-import io.cyxcloud.placement.streams.StreamsClients;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.FaultPauses;
 import io.cyxcloud.events.log.KafkaAccess;
@@ -24,6 +23,7 @@ import io.cyxcloud.placement.streams.FoldLimits;
 import io.cyxcloud.placement.streams.KafkaLastTold;
 import io.cyxcloud.placement.streams.PlacementTopology;
 import io.cyxcloud.placement.streams.ServedPartitions;
+import io.cyxcloud.placement.streams.StreamsClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +68,8 @@ public final class PlacementService implements AutoCloseable {
         streams =
                 new KafkaStreams(
                         PlacementTopology.build(served, limits(config.rules(), kafka, log)),
-                        StreamsProperties.of(config, kafka), new StreamsClients());
+                        StreamsProperties.of(config, kafka),
+                        new StreamsClients());
         streams.setUncaughtExceptionHandler(fault -> {
             pauses.pause(fault);
             return StreamThreadExceptionResponse.REPLACE_THREAD;

@@ -1,6 +1,5 @@
 package io.cyxcloud.repair;
 
-import io.cyxcloud.placement.streams.StreamsClients;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.FaultPauses;
@@ -14,6 +13,7 @@ import io.cyxcloud.ingest.DataPath;
 import io.cyxcloud.ingest.ShardRebuilder;
 import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.ingest.shards.ShardTransport;
+import io.cyxcloud.placement.streams.StreamsClients;
 import io.cyxcloud.repair.agent.ObservedRebuilder;
 import io.cyxcloud.repair.agent.RepairAgent;
 import io.cyxcloud.repair.agent.RepairListener;
@@ -96,7 +96,8 @@ public final class RepairService implements AutoCloseable {
                 new KafkaStreams(
                         RepairTopology.build(
                                 config.limits(), new RepairLoad(config.budget(), pace), map),
-                        kafka.prompt().with(streamsProperties(config)), new StreamsClients());
+                        kafka.prompt().with(streamsProperties(config)),
+                        new StreamsClients());
         FaultPauses pauses = new FaultPauses("a stream thread of repair");
         streams.setUncaughtExceptionHandler(fault -> {
             pauses.pause(fault);

@@ -37,12 +37,13 @@ public final class EventTail<T> implements AutoCloseable {
         this.topic = topic;
         this.codec = AvroCodec.ofEvents(topic.valueType());
         this.consumer =
-                kafka.prompt().reader(
-                        Map.of(
-                                "auto.offset.reset",
-                                from == From.NOW ? "latest" : "earliest",
-                                "fetch.max.wait.ms",
-                                500));
+                kafka.prompt()
+                        .reader(
+                                Map.of(
+                                        "auto.offset.reset",
+                                        from == From.NOW ? "latest" : "earliest",
+                                        "fetch.max.wait.ms",
+                                        500));
         try {
             begin(from);
         } catch (RuntimeException e) {

@@ -38,7 +38,9 @@ public final class BrokerLink implements AutoCloseable {
                                 .with(
                                         Map.of(
                                                 "client.id",
-                                                "cyxcloud-admin", "reconnect.backoff.max.ms", 500)));
+                                                "cyxcloud-admin",
+                                                "reconnect.backoff.max.ms",
+                                                500)));
     }
 
     /** How the event log's clients reach the brokers. */

@@ -1,8 +1,8 @@
 package io.cyxcloud.infra.e2e;
 
-import io.cyxcloud.infra.linearizability.Answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.infra.linearizability.Answer;
 import io.cyxcloud.infra.linearizability.Checker;
 import io.cyxcloud.infra.linearizability.Operation;
 import io.cyxcloud.infra.roles.RoleKind;

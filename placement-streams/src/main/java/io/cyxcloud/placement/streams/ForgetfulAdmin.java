@@ -7,15 +7,14 @@ import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.metrics.KafkaMetric;
 
 /**
- * Kafka's admin client remembers a partition's leader until a call fails, and waits a minute for one
- * that has left the cluster. Kafka Streams asks it for the ends of changelogs in each rebalance and
- * before each restore, which is just when a broker is lost. This one fails early and asks again.
- * Thread-safe.
+ * Kafka's admin client remembers a partition's leader until a call fails, and waits a minute for
+ * one that has left the cluster. Kafka Streams asks it for the ends of changelogs in each rebalance
+ * and before each restore, which is just when a broker is lost. This one fails early and asks
+ * again. Thread-safe.
  */
 final class ForgetfulAdmin extends ForwardingAdmin {
     /** The n-th attempt has n times so long: all together about Kafka's minute. */

@@ -68,18 +68,19 @@ public final class RepairAgent implements AutoCloseable {
     }
 
     private static Consumer<byte[], byte[]> consumer(KafkaAccess kafka, int repairsInFlightMax) {
-        return kafka.prompt().reader(
-                Map.of(
-                        "group.id",
-                        GROUP,
-                        "auto.offset.reset",
-                        "earliest",
-                        "session.timeout.ms",
-                        GroupConsumer.SESSION_MS,
-                        "max.poll.records",
-                        repairsInFlightMax,
-                        "max.poll.interval.ms",
-                        POLL_INTERVAL_MS_MAX));
+        return kafka.prompt()
+                .reader(
+                        Map.of(
+                                "group.id",
+                                GROUP,
+                                "auto.offset.reset",
+                                "earliest",
+                                "session.timeout.ms",
+                                GroupConsumer.SESSION_MS,
+                                "max.poll.records",
+                                repairsInFlightMax,
+                                "max.poll.interval.ms",
+                                POLL_INTERVAL_MS_MAX));
     }
 
     private void run() {
