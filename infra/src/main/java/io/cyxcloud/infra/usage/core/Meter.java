@@ -2,6 +2,7 @@ package io.cyxcloud.infra.usage.core;
 
 import java.math.BigInteger;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -86,13 +87,15 @@ final class Meter<A> {
         }
     }
 
-    /** A copy: {@link #read} may rehash the table, and its iterator would not notice. */
     Set<A> accounts() {
-        return Set.copyOf(accounts.keySet());
+        return Collections.unmodifiableSet(accounts.keySet());
     }
 
     Reading read(A who, int day) {
-        Account account = account(who);
+        Account account = accounts.get(who);
+        if (account == null) {
+            return Reading.ZERO;
+        }
         long held = account.heldBefore;
         for (int before = 0; before < day; before++) {
             held += account.gained[before];
