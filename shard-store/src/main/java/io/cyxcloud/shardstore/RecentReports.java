@@ -1,7 +1,7 @@
 package io.cyxcloud.shardstore;
 
+import io.cyxcloud.events.memory.BoundedMaps;
 import io.cyxcloud.events.value.ShardId;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -12,15 +12,7 @@ final class RecentReports {
     private static final long QUIET_MS = 60_000;
     private static final int COUNT_MAX = 1024;
 
-    private final LinkedHashMap<ShardId, Long> reportedAtMs =
-            new LinkedHashMap<>() {
-                private static final long serialVersionUID = 1L;
-
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<ShardId, Long> eldest) {
-                    return size() > COUNT_MAX;
-                }
-            };
+    private final Map<ShardId, Long> reportedAtMs = BoundedMaps.fifo(COUNT_MAX);
 
     /** Whether to report the shard now; if so, not again for a while. */
     synchronized boolean admit(ShardId shard, long nowMs) {

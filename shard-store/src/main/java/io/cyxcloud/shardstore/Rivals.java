@@ -1,7 +1,7 @@
 package io.cyxcloud.shardstore;
 
+import io.cyxcloud.events.memory.BoundedMaps;
 import io.cyxcloud.events.node.Heartbeat;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -16,15 +16,7 @@ final class Rivals {
 
     private final Set<Incarnation> self;
     private final long endedMs;
-    private final Map<Incarnation, Long> sequences =
-            new LinkedHashMap<>() {
-                private static final long serialVersionUID = 1L;
-
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<Incarnation, Long> eldest) {
-                    return size() > COUNT_MAX;
-                }
-            };
+    private final Map<Incarnation, Long> sequences = BoundedMaps.fifo(COUNT_MAX);
 
     /**
      * @param self this process, with each endpoint that it may have

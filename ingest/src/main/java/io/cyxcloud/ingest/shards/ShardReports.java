@@ -3,9 +3,9 @@ package io.cyxcloud.ingest.shards;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
 import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
+import io.cyxcloud.events.memory.BoundedMaps;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
@@ -29,13 +29,7 @@ public final class ShardReports {
     private final DataPathLog log;
     private final String reporter;
     private final Semaphore waiting = new Semaphore(WAITING_MAX);
-    private final Map<Place, Long> reportedMs =
-            new LinkedHashMap<>() {
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<Place, Long> eldest) {
-                    return size() > REMEMBERED_MAX;
-                }
-            };
+    private final Map<Place, Long> reportedMs = BoundedMaps.fifo(REMEMBERED_MAX);
 
     public ShardReports(DataPathLog log, String reporter) {
         this.log = log;

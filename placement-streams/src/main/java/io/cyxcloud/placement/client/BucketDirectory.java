@@ -1,5 +1,6 @@
 package io.cyxcloud.placement.client;
 
+import io.cyxcloud.events.memory.BoundedMaps;
 import io.cyxcloud.events.query.MetadataAnswer.BucketAnswer;
 import io.cyxcloud.events.query.MetadataAnswer.BucketsAnswer;
 import io.cyxcloud.events.query.MetadataQuery.FindBucket;
@@ -7,7 +8,6 @@ import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.value.BucketId;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,12 +80,6 @@ final class BucketDirectory {
     }
 
     private static <K, V> Map<K, V> bounded() {
-        return Collections.synchronizedMap(
-                new LinkedHashMap<>(16, 0.75f, true) {
-                    @Override
-                    protected boolean removeEldestEntry(Map.Entry<K, V> eldest) {
-                        return size() > BUCKETS_CACHED_MAX;
-                    }
-                });
+        return Collections.synchronizedMap(BoundedMaps.lru(BUCKETS_CACHED_MAX));
     }
 }

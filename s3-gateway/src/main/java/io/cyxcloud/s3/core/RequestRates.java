@@ -1,6 +1,6 @@
 package io.cyxcloud.s3.core;
 
-import java.util.LinkedHashMap;
+import io.cyxcloud.events.memory.BoundedMaps;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -17,12 +17,7 @@ public final class RequestRates {
 
     private final long paceNs;
     private final Map<String, Long> throughNs = // guarded by itself
-            new LinkedHashMap<>(16, 0.75f, true) {
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<String, Long> eldest) {
-                    return size() > KEYS_MAX;
-                }
-            };
+            BoundedMaps.lru(KEYS_MAX);
 
     /**
      * @param perSecondMax of each key; 0 for as many as it likes

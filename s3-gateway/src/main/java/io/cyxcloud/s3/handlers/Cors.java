@@ -1,6 +1,7 @@
 package io.cyxcloud.s3.handlers;
 
 import io.cyxcloud.events.bucket.BucketSetting;
+import io.cyxcloud.events.memory.BoundedMaps;
 import io.cyxcloud.placement.client.MetadataUnavailableException;
 import io.cyxcloud.s3.core.Addressing.Resource;
 import io.cyxcloud.s3.core.CorsRules;
@@ -10,7 +11,6 @@ import io.cyxcloud.s3.core.RequestHead;
 import io.cyxcloud.s3.core.S3Error;
 import io.cyxcloud.s3.core.S3Exception;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,12 +36,7 @@ final class Cors {
     private record Known(Optional<CorsRules> rules, long untilNs) {}
 
     private final Map<String, Known> known = // guarded by itself
-            new LinkedHashMap<>() {
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<String, Known> eldest) {
-                    return size() > BUCKETS_MAX;
-                }
-            };
+            BoundedMaps.fifo(BUCKETS_MAX);
 
     Cors(Backend backend) {
         this.backend = backend;

@@ -1,8 +1,8 @@
 package io.cyxcloud.s3.handlers;
 
+import io.cyxcloud.events.memory.BoundedMaps;
 import io.cyxcloud.events.state.BucketRow;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -21,13 +21,7 @@ final class Remembered<T> {
      * @param bucketsMax those used longest ago are forgotten beyond it
      */
     Remembered(int bucketsMax) {
-        this.known =
-                new LinkedHashMap<>(16, 0.75f, true) {
-                    @Override
-                    protected boolean removeEldestEntry(Map.Entry<String, Known<T>> eldest) {
-                        return size() > bucketsMax;
-                    }
-                };
+        this.known = BoundedMaps.lru(bucketsMax);
     }
 
     /** What holds for a bucket now, or held within the last {@link #TIME}. */

@@ -1,6 +1,6 @@
 package io.cyxcloud.infra.console.core;
 
-import java.util.LinkedHashMap;
+import io.cyxcloud.events.memory.BoundedMaps;
 import java.util.Map;
 
 /**
@@ -14,13 +14,7 @@ public final class Attempts {
     private record Failed(int count, long sinceMs) {}
 
     private final int failuresMax;
-    private final Map<String, Failed> failed =
-            new LinkedHashMap<>() {
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<String, Failed> eldest) {
-                    return size() > ADDRESSES_MAX;
-                }
-            };
+    private final Map<String, Failed> failed = BoundedMaps.fifo(ADDRESSES_MAX);
 
     /** None yet. */
     public Attempts(int failuresMax) {

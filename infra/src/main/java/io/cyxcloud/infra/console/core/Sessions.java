@@ -1,6 +1,6 @@
 package io.cyxcloud.infra.console.core;
 
-import java.util.LinkedHashMap;
+import io.cyxcloud.events.memory.BoundedMaps;
 import java.util.Map;
 import java.util.Optional;
 
@@ -21,13 +21,7 @@ public final class Sessions {
      */
     public Sessions(int sessionsMax, long lifeMs) {
         this.lifeMs = lifeMs;
-        this.sessions =
-                new LinkedHashMap<>() {
-                    @Override
-                    protected boolean removeEldestEntry(Map.Entry<String, Session> eldest) {
-                        return size() > sessionsMax;
-                    }
-                };
+        this.sessions = BoundedMaps.fifo(sessionsMax);
     }
 
     /**

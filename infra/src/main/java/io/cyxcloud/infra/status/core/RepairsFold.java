@@ -1,5 +1,6 @@
 package io.cyxcloud.infra.status.core;
 
+import io.cyxcloud.events.memory.BoundedMaps;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.RepairEvent;
 import io.cyxcloud.events.repair.RepairEvent.RepairCancelled;
@@ -8,7 +9,6 @@ import io.cyxcloud.events.repair.RepairEvent.ShardRelocated;
 import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ShardId;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 
@@ -24,8 +24,8 @@ public final class RepairsFold {
 
     private final RateWindow rebuilt = RateWindow.ofMinutes();
     private final RateWindow failed = RateWindow.ofMinutes();
-    private final SequencedMap<ChunkId, RepairUnderWay> underWay = new LinkedHashMap<>();
-    private final SequencedMap<ShardId, Long> lastOutcomesMs = new LinkedHashMap<>();
+    private final SequencedMap<ChunkId, RepairUnderWay> underWay = BoundedMaps.fifo(UNDER_WAY_MAX);
+    private final SequencedMap<ShardId, Long> lastOutcomesMs = BoundedMaps.fifo(UNDER_WAY_MAX);
 
     /** A command; another attempt takes the place of the one before. */
     public void apply(RepairScheduled command) {
@@ -36,8 +36,7 @@ public final class RepairsFold {
         if (open.isEmpty()) {
             return;
         }
-        keep(
-                underWay,
+        underWay.putLast(
                 chunk,
                 new RepairUnderWay(
                         chunk,
@@ -84,15 +83,8 @@ public final class RepairsFold {
         return lastOutcomesMs.getOrDefault(shard, 0L) > command.atMs();
     }
 
-    private static <K, V> void keep(SequencedMap<K, V> rows, K key, V value) {
-        rows.putLast(key, value);
-        if (rows.size() > UNDER_WAY_MAX) {
-            rows.pollFirstEntry();
-        }
-    }
-
     private void end(ShardId shard, long atMs) {
-        keep(lastOutcomesMs, shard, atMs);
+        lastOutcomesMs.putLast(shard, atMs);
         underWay.computeIfPresent(
                 shard.chunk(),
                 (_, repair) -> {

@@ -1,7 +1,7 @@
 package io.cyxcloud.ingest.core.rs;
 
+import io.cyxcloud.events.memory.BoundedMaps;
 import java.util.BitSet;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -26,16 +26,11 @@ final class DecodeCache {
 
     private final int patternsMax;
     private final ReentrantLock lock = new ReentrantLock();
-    private final Map<Pattern, Multiplication> products =
-            new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true) {
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<Pattern, Multiplication> eldest) {
-                    return size() > patternsMax;
-                }
-            };
+    private final Map<Pattern, Multiplication> products;
 
     DecodeCache(int patternsMax) {
         this.patternsMax = patternsMax;
+        this.products = BoundedMaps.lru(patternsMax);
     }
 
     /**
