@@ -3,7 +3,7 @@ package io.cyxcloud.infra.roles;
 import io.cyxcloud.infra.broker.BrokerServer;
 import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.metrics.ProcessMonitor;
-import io.cyxcloud.infra.process.TimeSlices;
+import io.cyxcloud.infra.process.Precedence;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -91,11 +91,16 @@ public enum RoleKind {
      * @param ended told, with why, when the role has stopped by itself
      */
     public AutoCloseable start(CyxConfig config, Consumer<String> ended) throws Exception {
-        if (this == BROKER
-                || this == PLACEMENT
-                || this == GATEWAY) { // every request waits for these
-            var _ = TimeSlices.shorten();
+        if (this != BROKER && this != PLACEMENT && this != GATEWAY) {
+            return startAlone(config, ended);
         }
+        var _ = Precedence.shortenTurns(); // every request waits for these three
+        AutoCloseable role = startAlone(config, ended);
+        Precedence.holdBackLongRunners();
+        return role;
+    }
+
+    private AutoCloseable startAlone(CyxConfig config, Consumer<String> ended) throws Exception {
         if (this == BROKER) {
             return BrokerServer.start(config.broker());
         }

@@ -8,7 +8,7 @@ import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.dev.DevCluster;
 import io.cyxcloud.infra.pki.ClusterAuthority;
 import io.cyxcloud.infra.process.FolderTree;
-import io.cyxcloud.infra.process.TimeSlices;
+import io.cyxcloud.infra.process.Precedence;
 import io.cyxcloud.perf.measure.PacedLoad;
 import io.cyxcloud.perf.measure.ProcessTable;
 import io.cyxcloud.placement.client.Metadata;
@@ -82,7 +82,8 @@ final class MetadataCluster implements AutoCloseable {
 
     private static MetadataCluster connect(DevCluster cluster, Path folder, CyxConfig config)
             throws Exception {
-        var _ = TimeSlices.shorten(); // as a gateway does
+        var _ = Precedence.shortenTurns(); // as a gateway does
+        Precedence.holdBackLongRunners();
         TlsFiles tls =
                 ClusterAuthority.openOrCreate(folder.resolve("pki"), Clock.systemUTC())
                         .issue(new PeerIdentity(PeerRole.GATEWAY, "bench"), List.of());
