@@ -5,11 +5,13 @@ package io.cyxcloud.perf.measure;
  *
  * @param pid process id
  * @param parentPid its parent
+ * @param sessionId the process id of its session's leader
  * @param cpuTicks user and system time of the process and of its children that ended and were
  *     waited for; {@link #TICKS_PER_SECOND} to a second
  * @param residentPages memory that it has, in the kernel's pages
  */
-public record ProcStat(long pid, long parentPid, long cpuTicks, long residentPages) {
+public record ProcStat(
+        long pid, long parentPid, long sessionId, long cpuTicks, long residentPages) {
     /** USER_HZ: 100 on every Linux architecture that runs a JVM, whatever the kernel's own HZ. */
     public static final int TICKS_PER_SECOND = 100;
 
@@ -27,8 +29,8 @@ public record ProcStat(long pid, long parentPid, long cpuTicks, long residentPag
         if (fields.length < 22) {
             throw new IllegalArgumentException("too few fields in /proc/PID/stat: " + line);
         }
-        // fields[0] is field 3 of proc(5): state; 4 ppid; 14 utime, 15 stime, 16 cutime, 17 cstime,
-        // 24 rss
+        // fields[0] is field 3 of proc(5): state; 4 ppid; 6 session; 14 utime, 15 stime,
+        // 16 cutime, 17 cstime; 24 rss
         long ticks = 0;
         for (int field = 14; field <= 17; field++) {
             ticks += Long.parseLong(fields[field - 3]);
@@ -36,6 +38,7 @@ public record ProcStat(long pid, long parentPid, long cpuTicks, long residentPag
         return new ProcStat(
                 Long.parseLong(line.substring(0, open).strip()),
                 Long.parseLong(fields[1]),
+                Long.parseLong(fields[3]),
                 ticks,
                 Long.parseLong(fields[21]));
     }

@@ -10,6 +10,7 @@ import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.infra.process.FolderTree;
 import io.cyxcloud.perf.measure.LatencyHistogram;
 import io.cyxcloud.perf.measure.PacedLoad;
+import io.cyxcloud.perf.measure.Session;
 import io.cyxcloud.placement.client.Metadata;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -57,6 +58,14 @@ public final class BenchMetadataCommand implements Callable<Integer> {
     List<Long> keys;
 
     @Option(
+            names = "--loads",
+            split = ",",
+            defaultValue = "LOOK_UPS,LISTING,COMMITS",
+            paramLabel = "LOAD",
+            description = "what is measured; default ${DEFAULT-VALUE}")
+    List<Load> loads;
+
+    @Option(
             names = "--lookups",
             defaultValue = "5000",
             paramLabel = "N",
@@ -100,11 +109,25 @@ public final class BenchMetadataCommand implements Callable<Integer> {
             description = "in the end, delete the instance's state and wait until it is back")
     boolean restore;
 
+    @Option(
+            names = "--nice",
+            defaultValue = "-15",
+            paramLabel = "N",
+            description = {
+                "precedence of all three over the machine's other work, -20 to 19: below 0 for",
+                "root only, 0 for none; default ${DEFAULT-VALUE}"
+            })
+    int nice;
+
     private final AtomicLong written = new AtomicLong();
 
     @Override
     public Integer call() throws Exception {
         requireRising();
+        if (nice < -20 || nice > 19) {
+            throw new ParameterException(spec.commandLine(), "--nice: expected -20 to 19");
+        }
+        print(Session.renice(nice));
         Path folder = Files.createTempDirectory("cyxcloud-bench");
         PrintWriter err = spec.commandLine().getErr();
         try (MetadataCluster cluster = MetadataCluster.start(folder, err::println)) {
@@ -140,7 +163,7 @@ public final class BenchMetadataCommand implements Callable<Integer> {
         Map<Load, List<Round>> first = new EnumMap<>(Load.class);
         for (long count : keys) {
             fill(cluster, objects, count);
-            for (Load load : Load.values()) {
+            for (Load load : loads) {
                 List<Round> now = measure(cluster, objects, load);
                 verdicts.add(Verdict.ofSpeed(load, now));
                 List<Round> few = first.putIfAbsent(load, now);
