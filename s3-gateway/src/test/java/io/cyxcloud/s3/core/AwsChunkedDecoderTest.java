@@ -96,28 +96,35 @@ class AwsChunkedDecoderTest {
         }
     }
 
+    /** Every bit of the framing, and some of the data. */
     @Test
-    void anyFlippedBitIsRefused() {
+    void anyFlippedBitIsRefusedUnlessItChangesOnlyCaseOrWhiteSpace() {
         Random random = new Random(SEED);
-        for (int round = 0; round < 300; round++) {
-            byte[] wire = exampleWithTrailer("");
-            // the last blank line may be anything that ends the body
-            int at = random.nextInt(wire.length - 2);
-            wire[at] ^= (byte) (1 << random.nextInt(5));
-            AwsChunkedDecoder decoder = exampleDecoder();
-            boolean same;
-            try {
-                decode(decoder, wire, random);
-                same =
-                        new String(wire, StandardCharsets.US_ASCII)
-                                .equalsIgnoreCase(
-                                        new String(
-                                                exampleWithTrailer(""), StandardCharsets.US_ASCII));
-            } catch (S3Exception e) {
-                same = true;
+        byte[] sent = exampleWithTrailer("");
+        // the last blank line may be anything that ends the body
+        for (int at = 0; at < sent.length - 2; at++) {
+            boolean amidData = sent[at] == 'a' && sent[at - 1] == 'a' && sent[at + 1] == 'a';
+            if (amidData && random.nextInt(2_000) > 0) {
+                continue;
             }
-            assertThat(same).as("seed %d round %d byte %d", SEED, round, at).isTrue();
+            for (int bit = 0; bit < Byte.SIZE; bit++) {
+                byte[] wire = sent.clone();
+                wire[at] ^= (byte) (1 << bit);
+                byte[] body;
+                try {
+                    body = decode(exampleDecoder(), wire, random);
+                } catch (S3Exception refused) {
+                    continue;
+                }
+                String flip = "seed %d byte %d bit %d".formatted(SEED, at, bit);
+                assertThat(meaning(wire[at])).as(flip).isEqualTo(meaning(sent[at]));
+                assertThat(body).as(flip).isEqualTo(ascii("a".repeat(66560)));
+            }
         }
+    }
+
+    private static int meaning(byte character) {
+        return Character.isWhitespace(character) ? ' ' : Character.toLowerCase(character);
     }
 
     @Test
