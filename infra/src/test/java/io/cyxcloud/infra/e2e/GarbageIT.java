@@ -40,6 +40,8 @@ class GarbageIT {
                 Objects objects = new Objects(cluster, "garbage", 4)) {
             objects.createBucket();
             cluster.awaitHealthy(14);
+            // reads miss shards that went with the gateway: rebuilt, they would come after the look
+            cluster.roles().stop("repair");
             for (int i = 0; i < 9; i++) {
                 objects.put("o" + i, SIZE + i);
             }
