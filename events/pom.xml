@@ -11,6 +11,8 @@
     <dependency><groupId>org.apache.avro</groupId><artifactId>avro</artifactId></dependency>
     <dependency><groupId>io.apicurio</groupId><artifactId>apicurio-registry-avro-serde-kafka</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
+    <!-- for StreamsClients, whose users have it anyway -->
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><optional>true</optional></dependency>
   </dependencies>
   <build>
     <plugins>

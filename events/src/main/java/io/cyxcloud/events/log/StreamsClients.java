@@ -1,4 +1,4 @@
-package io.cyxcloud.placement.streams;
+package io.cyxcloud.events.log;
 
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;

@@ -1,4 +1,4 @@
-package io.cyxcloud.placement.streams;
+package io.cyxcloud.events.log;
 
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
