@@ -42,7 +42,8 @@ public enum RoleKind {
                     "-XX:MaxTenuringThreshold=1",
                     "-XX:FreqInlineSize=100",
                     "-XX:InlineSmallCode=1000",
-                    "-XX:MaxInlineLevel=8");
+                    "-XX:MaxInlineLevel=8",
+                    "-XX:+UseTransparentHugePages");
 
     @SuppressWarnings("ImmutableEnumChecker") // List.of is
     private final List<String> javaFlags;
