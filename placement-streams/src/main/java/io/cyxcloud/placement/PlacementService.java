@@ -44,6 +44,9 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class PlacementService implements AutoCloseable {
+    /** Names the instances' group, and begins the names of changelogs and stream threads. */
+    public static final String APPLICATION_ID = "cyx-placement";
+
     /** Of a question that {@link #metadata} asks. */
     private static final Duration CALL_MAX = Duration.ofSeconds(10);
 

@@ -1,6 +1,7 @@
 package io.cyxcloud.placement;
 
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.StreamsClients;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.streams.BoundedRocksDb;
 import java.time.Duration;
@@ -22,8 +23,6 @@ import org.apache.kafka.streams.StreamsConfig;
  * at once. One with standbys has none: it would own what its wiped stores do not have.
  */
 final class StreamsProperties {
-    static final String APPLICATION_ID = "cyx-placement";
-
     /**
      * So often derived events become visible. The end of a transaction holds its thread up for some
      * 8 ms and costs broker and instance as much as a dozen commands, however little is in it.
@@ -73,8 +72,10 @@ final class StreamsProperties {
 
     static Properties of(PlacementConfig config, KafkaAccess kafka) {
         Map<String, Object> p = new HashMap<>();
-        p.put(StreamsConfig.APPLICATION_ID_CONFIG, APPLICATION_ID);
-        p.put(StreamsConfig.CLIENT_ID_CONFIG, APPLICATION_ID + "-" + config.name());
+        p.put(StreamsConfig.APPLICATION_ID_CONFIG, PlacementService.APPLICATION_ID);
+        p.put(
+                StreamsConfig.CLIENT_ID_CONFIG,
+                PlacementService.APPLICATION_ID + "-" + config.name());
         p.put(StreamsConfig.PROCESSING_GUARANTEE_CONFIG, StreamsConfig.EXACTLY_ONCE_V2);
         p.put(StreamsConfig.APPLICATION_SERVER_CONFIG, config.endpoint().toString());
         p.put(StreamsConfig.NUM_STREAM_THREADS_CONFIG, config.group().threads());
@@ -109,12 +110,12 @@ final class StreamsProperties {
     }
 
     private static void alone(String name, Map<String, Object> p) {
-        p.put(StreamsConfig.producerPrefix("transaction.timeout.ms"), TRANSACTION_ALONE_TIMEOUT_MS);
+        p.putAll(StreamsClients.patience(TRANSACTION_ALONE_TIMEOUT_MS));
         p.put(StreamsConfig.mainConsumerPrefix(ConsumerConfig.GROUP_INSTANCE_ID_CONFIG), name);
     }
 
     private static void group(GroupConfig group, Map<String, Object> p) {
-        p.put(StreamsConfig.producerPrefix("transaction.timeout.ms"), TRANSACTION_TIMEOUT_MS);
+        p.putAll(StreamsClients.patience(TRANSACTION_TIMEOUT_MS));
         p.put(StreamsConfig.REQUEST_TIMEOUT_MS_CONFIG, REQUEST_TIMEOUT_MS);
         p.put(StreamsConfig.METADATA_MAX_AGE_CONFIG, BROKERS_KNOWN_MS);
         p.put(StreamsConfig.NUM_STANDBY_REPLICAS_CONFIG, group.standbys());

@@ -37,6 +37,7 @@ class LinearizabilityIT {
     /** Less than a round takes, so that there is one. */
     private static final int SECONDS = Integer.getInteger("seconds", 20);
 
+    private static final int INSTANCES = 3;
     private static final int CLIENTS = 5;
     private static final int KEYS = 6;
     private static final long OPERATIONS_MIN = 100;
@@ -60,13 +61,14 @@ class LinearizabilityIT {
         System.out.println("LinearizabilityIT seed: " + seed);
         Random random = new Random(seed);
         try (TestCluster cluster =
-                TestCluster.start(
-                        folder.resolve("data"),
-                        "dev.brokers=3",
-                        "dev.placements=3",
-                        "dev.gateways=2",
-                        "dev.restart=false",
-                        "placement.sessionTimeout=3s")) {
+                        TestCluster.start(
+                                folder.resolve("data"),
+                                "dev.brokers=3",
+                                "dev.placements=" + INSTANCES,
+                                "dev.gateways=2",
+                                "dev.restart=false",
+                                "placement.sessionTimeout=3s");
+                PlacementGroup group = new PlacementGroup(cluster.roles(), RECOVERY_MAX)) {
             List<S3AsyncClient> gateways =
                     cluster.roles().ports().gateways().stream()
                             .map(port -> client(cluster, port))
@@ -83,7 +85,7 @@ class LinearizabilityIT {
                                 .start(() -> work(client)));
             }
             try {
-                disturb(new ProcessFaults(cluster.roles(), random), random);
+                disturb(new ProcessFaults(cluster.roles(), random), group, random);
             } finally {
                 over.countDown();
                 for (Thread client : clients) {
@@ -104,7 +106,8 @@ class LinearizabilityIT {
     }
 
     /** One instance and one broker at a time, for as long as there is time. */
-    private void disturb(ProcessFaults faults, Random random) throws Exception {
+    private void disturb(ProcessFaults faults, PlacementGroup group, Random random)
+            throws Exception {
         long endNs = System.nanoTime() + Duration.ofSeconds(SECONDS).toNanos();
         pass(3);
         for (int round = 0; ; round++) {
@@ -114,7 +117,7 @@ class LinearizabilityIT {
             String owner = faults.anyOtherThan(killed, RoleKind.PLACEMENT);
             pauseAnInstance(faults, owner, pauseSeconds(round, random));
             if (round % 2 == 0) {
-                loseABrokerSilently(faults);
+                loseTheCoordinatorSilently(faults, group);
             } else {
                 pauseABroker(faults, 1 + random.nextInt(15));
             }
@@ -156,12 +159,25 @@ class LinearizabilityIT {
         silence("paused " + victim + " for " + seconds + " s", atNs);
     }
 
-    /** It closes no connection, and comes back only when the others do without it. */
-    private void loseABrokerSilently(ProcessFaults faults) throws Exception {
-        String victim = faults.anyOf(RoleKind.BROKER);
+    /**
+     * At the worst moment: one instance joins anew and waits for its answer, which another holds
+     * up. It closes no connection, and comes back only when all do without it.
+     */
+    private void loseTheCoordinatorSilently(ProcessFaults faults, PlacementGroup group)
+            throws Exception {
+        String joining = faults.anyOf(RoleKind.PLACEMENT);
+        String late = faults.anyOtherThan(joining, RoleKind.PLACEMENT);
+        group.awaitStable(INSTANCES);
+        faults.pause(joining);
+        group.awaitStable(INSTANCES - 1);
+        faults.pause(late);
+        faults.wake(joining);
+        String victim = group.awaitRebalance();
         faults.pause(victim);
         try {
+            faults.wake(late);
             awaitWrites("lost " + victim);
+            group.awaitStable(INSTANCES);
         } finally {
             faults.wake(victim);
         }

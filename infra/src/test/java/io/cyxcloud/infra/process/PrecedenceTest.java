@@ -3,6 +3,7 @@ package io.cyxcloud.infra.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cyxcloud.placement.PlacementService;
 import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PrecedenceTest {
     private static final Path SCHEDULED = Path.of("/proc/thread-self/sched");
     private static final String SHORT_TURNS = turns(Precedence.SHORT_TURN_NS);
-    private static final String FOLD = "cyx-placement-a-StreamThread-1";
+    private static final String FOLD = PlacementService.APPLICATION_ID + "-a-StreamThread-1";
     private static final String OTHER = "log-ends-1";
 
     @Test

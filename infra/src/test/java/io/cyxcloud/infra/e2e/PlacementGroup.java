@@ -1,0 +1,87 @@
+package io.cyxcloud.infra.e2e;
+
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.infra.dev.DevCluster;
+import io.cyxcloud.infra.roles.RoleKind;
+import io.cyxcloud.placement.PlacementService;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
+import org.apache.kafka.clients.admin.DescribeConsumerGroupsOptions;
+import org.apache.kafka.common.GroupState;
+import org.awaitility.Awaitility;
+
+/** The group of a cluster's placement instances, as its coordinator sees it. */
+final class PlacementGroup implements AutoCloseable {
+    /** Well within a heartbeat, with which a rebalance may end. */
+    private static final Duration LOOK_EVERY = Duration.ofMillis(100);
+
+    /** Of a look; the next goes to another broker. */
+    private static final int LOOK_MS_MAX = 2_000;
+
+    private final List<String> brokers;
+    private final int threadsEach;
+    private final Duration waitMax;
+    private final Admin admin;
+
+    PlacementGroup(DevCluster cluster, Duration waitMax) {
+        this.waitMax = waitMax;
+        brokers = cluster.names(RoleKind.BROKER);
+        threadsEach =
+                cluster.configuration(RoleKind.PLACEMENT.command()).load().placement().threads();
+        admin =
+                Admin.create(
+                        KafkaAccess.of(cluster.ports().bootstrapServers())
+                                .with(
+                                        Map.of(
+                                                "request.timeout.ms",
+                                                LOOK_MS_MAX,
+                                                "metadata.max.age.ms",
+                                                LOOK_MS_MAX)));
+    }
+
+    /** Waits until all threads of so many instances are its members, and have their tasks. */
+    void awaitStable(int instances) {
+        var _ =
+                await(
+                        "a stable group of " + instances + " instances",
+                        group ->
+                                group.groupState() == GroupState.STABLE
+                                        && group.members().size() == instances * threadsEach);
+    }
+
+    /** Waits until members are joining anew; returns the broker that they wait for. */
+    String awaitRebalance() {
+        ConsumerGroupDescription joining =
+                await("a rebalance", group -> group.groupState() == GroupState.PREPARING_REBALANCE);
+        return brokers.get(joining.coordinator().id() - 1);
+    }
+
+    @Override
+    public void close() {
+        admin.close(Duration.ZERO);
+    }
+
+    private ConsumerGroupDescription await(String what, Predicate<ConsumerGroupDescription> holds) {
+        return Awaitility.await(what)
+                .atMost(waitMax)
+                .pollInterval(LOOK_EVERY)
+                .ignoreException(ExecutionException.class)
+                .until(this::describe, holds);
+    }
+
+    private ConsumerGroupDescription describe() throws ExecutionException, InterruptedException {
+        return admin.describeConsumerGroups(
+                        List.of(PlacementService.APPLICATION_ID),
+                        new DescribeConsumerGroupsOptions().timeoutMs(LOOK_MS_MAX))
+                .all()
+                .get()
+                .values()
+                .iterator()
+                .next();
+    }
+}
