@@ -215,17 +215,25 @@ final class Mappings {
                     }
                     out.writeMapEnd();
                 },
-                in -> {
-                    Map<String, @Nullable Object> map = new LinkedHashMap<>();
-                    for (long left = in.readMapStart(); left > 0; left = in.mapNext()) {
-                        for (long i = 0; i < left; i++) {
-                            map.put(
-                                    new String(bytes(in), StandardCharsets.UTF_8),
-                                    element.read(in));
-                        }
-                    }
-                    return map;
-                });
+                in -> readMap(in, element));
+    }
+
+    /** Most have no entry or one: those are made as the records keep them, and not copied again. */
+    private static Map<String, ?> readMap(Decoder in, Mapping element) throws IOException {
+        Map<String, Object> map = Map.of();
+        for (long left = in.readMapStart(); left > 0; left = in.mapNext()) {
+            for (long i = 0; i < left; i++) {
+                String key = new String(bytes(in), StandardCharsets.UTF_8);
+                Object value = Objects.requireNonNull(element.read(in));
+                if (map.isEmpty()) {
+                    map = Map.of(key, value);
+                } else {
+                    map = map instanceof LinkedHashMap ? map : new LinkedHashMap<>(map);
+                    map.put(key, value);
+                }
+            }
+        }
+        return map;
     }
 
     /** So that equal values have equal bytes. */

@@ -1,8 +1,10 @@
 package io.cyxcloud.perf.fold;
 
+import com.sun.management.OperatingSystemMXBean;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.infra.process.FolderTree;
+import io.cyxcloud.perf.measure.Median;
 import io.cyxcloud.placement.core.chunk.GarbageLimits;
 import io.cyxcloud.placement.core.membership.MembershipLimits;
 import io.cyxcloud.placement.streams.DiskRows;
@@ -11,7 +13,6 @@ import io.cyxcloud.placement.streams.ReplayedPartition;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,16 +25,21 @@ import org.apache.kafka.common.record.TimestampType;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code cyxcloud bench fold}: object commands through the processor of a replay, one thread. */
 @Command(
         name = "fold",
         mixinStandardHelpOptions = true,
-        description = "Measure how fast a replay folds object commands.")
+        description = {
+            "Measure how fast a replay folds object commands into files, by the clock and by the",
+            "CPU time of all threads; the median of the rounds is held against the floor."
+        })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class BenchFoldCommand implements Callable<Integer> {
     private static final double NS_PER_SECOND = 1e9;
+    private static final int PER_CPU_SECOND_MIN = 100_000;
 
     @Spec CommandSpec spec;
 
@@ -46,7 +52,7 @@ public final class BenchFoldCommand implements Callable<Integer> {
 
     @Option(
             names = "--rounds",
-            defaultValue = "4",
+            defaultValue = "9",
             paramLabel = "N",
             description = "rounds, each into a fresh store, default ${DEFAULT-VALUE}")
     int rounds;
@@ -58,45 +64,71 @@ public final class BenchFoldCommand implements Callable<Integer> {
             description = "bytes of objects that travel in the command; 0: streams")
     int inlineBytes;
 
+    @Option(names = "--check", description = "exit with 1 when the floor is missed")
+    boolean check;
+
+    /** Rates in records a second; the CPU time is that of the whole process. */
+    private record Round(double perSecond, double perCpuSecond, long rowCount) {
+        String line() {
+            return String.format(
+                    Locale.ROOT,
+                    "%,.0f records a second, %,.0f a CPU second; %,d rows",
+                    perSecond,
+                    perCpuSecond,
+                    rowCount);
+        }
+    }
+
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (records < 1 || rounds < 1) {
+            throw new ParameterException(spec.commandLine(), "expected records and rounds above 0");
+        }
         PrintWriter out = spec.commandLine().getOut();
         List<byte[]> log = new SyntheticCommands(records, inlineBytes).encoded();
-        for (int round = 1; round <= rounds; round++) {
+        double[] perCpuSecond = new double[rounds];
+        for (int i = 0; i < rounds; i++) {
             Path folder = Files.createTempDirectory("cyxcloud-fold");
             try {
-                out.printf(Locale.ROOT, "round %d: %s%n", round, fold(log, folder));
+                Round round = fold(log, folder);
+                perCpuSecond[i] = round.perCpuSecond;
+                out.println("round " + (i + 1) + ": " + round.line());
                 out.flush();
             } finally {
                 FolderTree.delete(folder);
             }
         }
-        return 0;
+        double median = Median.of(perCpuSecond);
+        boolean met = median >= PER_CPU_SECOND_MIN;
+        out.printf(
+                Locale.ROOT,
+                "%-7s median %,.0f a CPU second (floor %,d)%n",
+                met ? "met" : "MISSED",
+                median,
+                PER_CPU_SECOND_MIN);
+        out.flush();
+        return met || !check ? 0 : 1;
     }
 
-    private static String fold(List<byte[]> log, Path folder) throws InterruptedException {
+    /** Until all rows are in files. */
+    private static Round fold(List<byte[]> log, Path folder) throws InterruptedException {
         FoldLimits limits =
                 new FoldLimits(MembershipLimits.DEFAULT, GarbageLimits.DEFAULT, 1, 1, _ -> {});
         DiskRows rows = new DiskRows(folder.resolve("rows"));
         try (ReplayedPartition partition =
                 new ReplayedPartition(MetadataTable.OBJECTS, 0, rows, limits)) {
-            ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-            long beganCpuNs = threads.getCurrentThreadCpuTime();
+            var process = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+            long beganCpuNs = process.getProcessCpuTime();
             long beganNs = System.nanoTime();
             for (int offset = 0; offset < log.size(); offset++) {
                 partition.fold(record(offset, log.get(offset)));
             }
-            double wallSeconds = (System.nanoTime() - beganNs) / NS_PER_SECOND;
-            double cpuSeconds = (threads.getCurrentThreadCpuTime() - beganCpuNs) / NS_PER_SECOND;
-            long digestNs = System.nanoTime();
-            long count = partition.digest().rowCount();
-            return String.format(
-                    Locale.ROOT,
-                    "%,.0f records a second, %,.0f a CPU second; digest of %,d rows in %.2f s",
-                    log.size() / wallSeconds,
-                    log.size() / cpuSeconds,
-                    count,
-                    (System.nanoTime() - digestNs) / NS_PER_SECOND);
+            rows.flush();
+            double recordNs = log.size() * NS_PER_SECOND;
+            return new Round(
+                    recordNs / (System.nanoTime() - beganNs),
+                    recordNs / Math.max(1, process.getProcessCpuTime() - beganCpuNs),
+                    partition.digest().rowCount());
         } finally {
             rows.close();
         }

@@ -1,5 +1,6 @@
 package io.cyxcloud.perf.metadata;
 
+import io.cyxcloud.perf.measure.Median;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
@@ -48,7 +49,6 @@ record Verdict(boolean met, String text) {
     }
 
     private static double median(List<Round> rounds, ToDoubleFunction<Round> figure) {
-        double[] sorted = rounds.stream().mapToDouble(figure).sorted().toArray();
-        return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+        return Median.of(rounds.stream().mapToDouble(figure).toArray());
     }
 }

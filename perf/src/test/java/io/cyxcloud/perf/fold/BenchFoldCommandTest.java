@@ -16,9 +16,18 @@ class BenchFoldCommandTest {
         line.setOut(new PrintWriter(out, true));
         assertThat(line.execute("fold", "--records", "500", "--rounds", "2", "--inline", "100"))
                 .isZero();
-        assertThat(out.toString().lines())
-                .hasSize(2)
-                .allSatisfy(text ->
-                        assertThat(text).containsPattern("round \\d: [\\d,]+ records a second"));
+        assertThat(out.toString())
+                .containsPattern("round 1: [\\d,]+ records a second.*\nround 2: .*\n.* median ")
+                .hasLineCount(3);
+    }
+
+    @Test
+    void aMissedFloorFailsTheCheck() {
+        StringWriter out = new StringWriter();
+        CommandLine line = new CommandLine(new BenchCommand());
+        line.setOut(new PrintWriter(out, true));
+        // most of what so few cost is the writing of a file
+        assertThat(line.execute("fold", "--records", "1", "--rounds", "1", "--check")).isOne();
+        assertThat(out.toString()).contains("MISSED");
     }
 }

@@ -37,10 +37,10 @@ public final class BoundedRocksDb implements RocksDBConfigSetter {
     /** Smaller than RocksDB's 1 MiB: dozens of small stores would take the budget by arenas. */
     private static final long ARENA_BYTES = 256L << 10;
 
-    private static final double FILTER_BITS_PER_KEY = 10;
+    static final double FILTER_BITS_PER_KEY = 10;
 
     /** Of a write buffer: ten bits for a row of 60 bytes. */
-    private static final double BUFFER_FILTER_SHARE = 0.02;
+    static final double BUFFER_FILTER_SHARE = 0.02;
 
     /**
      * A file's index and filter have to fit into one shard, or each look-up reads them anew; of

@@ -15,6 +15,7 @@ import org.apache.kafka.streams.state.KeyValueIterator;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
+import org.rocksdb.CompressionType;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
@@ -28,20 +29,21 @@ import org.rocksdb.WriteOptions;
  * A store in a folder of its own, without Kafka Streams around it. What is written is on the disk
  * once it is closed; a process that dies before has to begin again. For one thread.
  *
- * <p>Rows that were read or written last are kept in a sorted map, those that are not there too,
- * and go to RocksDB some ten thousand at a time: a fold looks at few rows often, and a call into
- * RocksDB costs more than the rest of it.
+ * <p>Rows that were read or written last are kept in a map, and go to RocksDB together: a fold
+ * looks at few rows often, and a call into RocksDB costs more than the rest of it.
  */
 public final class DiskRows implements BytesStore {
     private static final long WRITE_BUFFER_BYTES = 32L << 20;
     private static final long CACHE_BYTES = 32L << 20;
-    private static final int RECENT_ROWS_MAX = 20_000;
+
+    /** So few stay in a core's own cache, and are gone before the collector comes. */
+    private static final int RECENT_ROWS_MAX = 2_000;
+
     private static final long RECENT_BYTES_MAX = 16L << 20;
-    private static final double FILTER_BITS_PER_KEY = 10;
 
     private final String name;
     private final LRUCache cache = new LRUCache(CACHE_BYTES);
-    private final BloomFilter filter = new BloomFilter(FILTER_BITS_PER_KEY);
+    private final BloomFilter filter = new BloomFilter(BoundedRocksDb.FILTER_BITS_PER_KEY);
     private final Options options;
     private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
     private final RocksDB db;
@@ -72,7 +74,10 @@ public final class DiskRows implements BytesStore {
                         .setCreateIfMissing(true)
                         .setWriteBufferSize(WRITE_BUFFER_BYTES)
                         .setMemtableWholeKeyFiltering(true)
-                        .setMemtablePrefixBloomSizeRatio(0.1)
+                        .setMemtablePrefixBloomSizeRatio(BoundedRocksDb.BUFFER_FILTER_SHARE)
+                        // all other files are soon written anew
+                        .setCompressionType(CompressionType.NO_COMPRESSION)
+                        .setBottommostCompressionType(CompressionType.LZ4_COMPRESSION)
                         .setTableFormatConfig(
                                 new BlockBasedTableConfig()
                                         .setBlockCache(cache)
@@ -95,9 +100,13 @@ public final class DiskRows implements BytesStore {
         if (known != null) {
             return known.row();
         }
+        if (!everPut.mayHave(key.get())) {
+            return null;
+        }
         try {
-            byte[] row = everPut.mayHave(key.get()) ? db.get(key.get()) : null;
-            remember(key, new Recent(row, false));
+            byte[] row = db.get(key.get());
+            recent.put(key, new Recent(row, false));
+            count(row);
             return row;
         } catch (RocksDBException e) {
             throw failed(e);
@@ -107,12 +116,15 @@ public final class DiskRows implements BytesStore {
     @Override
     public void put(Bytes key, byte @Nullable [] value) {
         writes++;
-        everPut.add(key.get());
-        NavigableSet<Bytes> unwritten = unwrittenByTable.get(key.get()[0]);
-        if (unwritten != null) {
-            unwritten.add(key);
+        Recent before = recent.put(key, new Recent(value, true));
+        if (before == null || !before.fresh()) {
+            everPut.add(key.get());
+            NavigableSet<Bytes> unwritten = unwrittenByTable.get(key.get()[0]);
+            if (unwritten != null) {
+                unwritten.add(key);
+            }
         }
-        remember(key, new Recent(value, true));
+        count(value);
     }
 
     @Override
@@ -165,8 +177,16 @@ public final class DiskRows implements BytesStore {
     @Override
     public void init(StateStoreContext context, StateStore root) {}
 
+    /** Returns when all rows are in files. */
     @Override
-    public void flush() {} // closing does
+    public void flush() {
+        write();
+        try (FlushOptions wait = new FlushOptions().setWaitForFlush(true)) {
+            db.flush(wait);
+        } catch (RocksDBException e) {
+            throw failed(e);
+        }
+    }
 
     @Override
     public boolean persistent() {
@@ -183,12 +203,9 @@ public final class DiskRows implements BytesStore {
         if (!open) {
             return;
         }
-        write();
         open = false;
-        try (FlushOptions wait = new FlushOptions().setWaitForFlush(true)) {
-            db.flush(wait);
-        } catch (RocksDBException e) {
-            throw failed(e);
+        try {
+            flush();
         } finally {
             db.close();
             unlogged.close();
@@ -198,11 +215,12 @@ public final class DiskRows implements BytesStore {
         }
     }
 
-    private void remember(Bytes key, Recent row) {
-        recent.put(key, row);
-        recentBytes += row.row() == null ? 0 : row.row().length;
+    private void count(byte @Nullable [] recentRow) {
+        recentBytes += recentRow == null ? 0 : recentRow.length;
         if (recent.size() >= RECENT_ROWS_MAX || recentBytes >= RECENT_BYTES_MAX) {
             write();
+            unwrittenByTable
+                    .clear(); // to keep a table's keys in order pays only while it is scanned
         }
     }
 

@@ -1,5 +1,9 @@
 package io.cyxcloud.placement.streams;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+
 /**
  * Remembers which keys may have been put: a Bloom filter of four bits a key in one cache line
  * (Putze, Sanders, Singler: Cache-, Hash- and Space-Efficient Bloom Filters, 2007). Up to ten
@@ -10,6 +14,8 @@ final class KeyFilter {
     private static final int WORDS_PER_LINE = 8;
     private static final int PROBES = 4;
     private static final int BITS_OF_PROBE = 9; // of the 512 in a line
+    private static final VarHandle WORD =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     private final long[] words = new long[WORDS];
 
@@ -43,14 +49,22 @@ final class KeyFilter {
         return (int) (hash >>> (probe * BITS_OF_PROBE)) & ((1 << BITS_OF_PROBE) - 1);
     }
 
-    /** FNV-1a, its bits mixed once more at the end: keys of a bucket differ in few bytes. */
+    /** Eight bytes at a time; each step folds the high bits down, as keys differ in few bytes. */
     private static long hash(byte[] key) {
-        long hash = 0xCBF29CE484222325L;
-        for (byte b : key) {
-            hash = (hash ^ (b & 0xFF)) * 0x100000001B3L;
+        long hash = key.length;
+        int at = 0;
+        for (; at <= key.length - Long.BYTES; at += Long.BYTES) {
+            hash = mixed(hash ^ (long) WORD.get(key, at));
         }
-        hash = (hash ^ (hash >>> 32)) * 0xD6E8FEB86659FD93L;
-        hash = (hash ^ (hash >>> 32)) * 0xD6E8FEB86659FD93L;
-        return hash ^ (hash >>> 32);
+        long rest = 0;
+        for (; at < key.length; at++) {
+            rest = rest << Byte.SIZE | (key[at] & 0xFF);
+        }
+        return mixed(mixed(hash ^ rest));
+    }
+
+    private static long mixed(long bits) {
+        long product = bits * 0xD6E8FEB86659FD93L;
+        return product ^ (product >>> 32);
     }
 }

@@ -48,7 +48,11 @@ final class StoredSizes {
     }
 
     static StoredSize ofParts(Collection<UploadPart> parts) {
-        return new StoredSize(0, parts.stream().mapToLong(UploadPart::sizeBytes).sum());
+        long bytes = 0;
+        for (UploadPart part : parts) {
+            bytes += part.sizeBytes();
+        }
+        return new StoredSize(0, bytes);
     }
 
     private StoredSize counted(BucketId bucket) {

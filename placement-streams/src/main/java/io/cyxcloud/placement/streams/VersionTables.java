@@ -218,8 +218,10 @@ final class VersionTables {
         if (before.versions().equals(after.versions())) {
             return;
         }
-        storeOlder(bucket, key, before.older(), after.older());
-        storeNullVersion(bucket, key, before.older(), after.older());
+        if (!before.older().equals(after.older())) {
+            storeOlder(bucket, key, before.older(), after.older());
+            storeNullVersion(bucket, key, before.older(), after.older());
+        }
         storeBytes(bucket, key, before, after, at);
     }
 
