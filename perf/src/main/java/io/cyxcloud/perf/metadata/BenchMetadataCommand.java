@@ -47,6 +47,9 @@ public final class BenchMetadataCommand implements Callable<Integer> {
     private static final int WARMUP_KEYS = 10_000;
     private static final int WARMUP_STEPS = 3;
 
+    /** Full pages are too few to have the code compiled that runs once for each. */
+    private static final int WARMUP_PAGE_KEYS = 40;
+
     @Spec CommandSpec spec;
 
     @Option(
@@ -123,10 +126,7 @@ public final class BenchMetadataCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        requireRising();
-        if (nice < -20 || nice > 19) {
-            throw new ParameterException(spec.commandLine(), "--nice: expected -20 to 19");
-        }
+        checkOptions();
         print(Session.renice(nice));
         Path folder = Files.createTempDirectory("cyxcloud-bench");
         PrintWriter err = spec.commandLine().getErr();
@@ -139,7 +139,10 @@ public final class BenchMetadataCommand implements Callable<Integer> {
         }
     }
 
-    private void requireRising() {
+    private void checkOptions() {
+        if (nice < -20 || nice > 19) {
+            throw new ParameterException(spec.commandLine(), "--nice: expected -20 to 19");
+        }
         long last = WARMUP_KEYS;
         for (long count : keys) {
             if (count < last) {
@@ -198,8 +201,9 @@ public final class BenchMetadataCommand implements Callable<Integer> {
         int rate = Math.clamp(2 * (keys.getFirst() - written.get()) / warmupSeconds, 1, commits);
         for (int i = 0; i < WARMUP_STEPS; i++) {
             var _ = commit(metadata, objects, rate, step / 2);
-            var _ = list(metadata, objects.bucket(), step / 6);
-            var _ = lookUp(metadata, objects.bucket(), step / 3);
+            var _ = list(metadata, objects.bucket(), WARMUP_PAGE_KEYS, step / 6);
+            var _ = list(metadata, objects.bucket(), ListQuery.KEYS_MAX, step / 12);
+            var _ = lookUp(metadata, objects.bucket(), step / 4);
         }
     }
 
@@ -207,7 +211,7 @@ public final class BenchMetadataCommand implements Callable<Integer> {
             throws InterruptedException {
         return switch (load) {
             case LOOK_UPS -> lookUp(metadata, objects.bucket(), time);
-            case LISTING -> list(metadata, objects.bucket(), time / 2);
+            case LISTING -> list(metadata, objects.bucket(), ListQuery.KEYS_MAX, time / 2);
             case COMMITS -> commit(metadata, objects, commits, time);
         };
     }
@@ -284,15 +288,15 @@ public final class BenchMetadataCommand implements Callable<Integer> {
     }
 
     /** Lists everything, again and again until the time is over. */
-    private static PacedLoad.Result list(Metadata metadata, BucketId bucket, double time) {
+    private static PacedLoad.Result list(
+            Metadata metadata, BucketId bucket, int pageKeys, double time) {
         LatencyHistogram pages = new LatencyHistogram();
         long startNs = System.nanoTime();
         long listed = 0;
         String after = "";
         do {
             long askedNs = System.nanoTime();
-            ObjectPage page =
-                    metadata.list(new ListQuery(bucket, "", "", after, ListQuery.KEYS_MAX));
+            ObjectPage page = metadata.list(new ListQuery(bucket, "", "", after, pageKeys));
             pages.record(System.nanoTime() - askedNs);
             listed += page.entries().size();
             after = page.truncated() ? page.nextStartAfter() : "";
