@@ -22,10 +22,12 @@ public enum RoleKind {
             "-XX:MaxDirectMemorySize=64m",
             "-XX:ReservedCodeCacheSize=64m"),
     RELAY(0, "-Xmx64m", "-XX:MaxDirectMemorySize=256m", "-XX:ReservedCodeCacheSize=48m"),
+    // the launcher says why
     PLACEMENT(
             1,
-            "-Xmn192m",
-            "-Xmx512m",
+            "-Xmn352m",
+            "-XX:SurvivorRatio=20",
+            "-Xmx672m",
             "-XX:MaxDirectMemorySize=64m",
             "-XX:ReservedCodeCacheSize=64m"),
     // 14 of them; never the small compiler alone, on which vectors crawl

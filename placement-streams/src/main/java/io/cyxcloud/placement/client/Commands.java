@@ -68,12 +68,9 @@ final class Commands {
     }
 
     ObjectReply execute(ObjectCommand.ForKey command, Deadline deadline) {
-        return execute(
-                command,
-                partitionOf(command.bucket(), command.key()),
-                RecordKeys.ofObject(command.bucket(), command.key()),
-                command.key(),
-                deadline);
+        byte[] recordKey = RecordKeys.ofObject(command.bucket(), command.key());
+        int partition = RecordKeys.partition(recordKey, objectPartitions());
+        return execute(command, partition, recordKey, command.key(), deadline);
     }
 
     /** For a seal or its end: to one partition of all. */

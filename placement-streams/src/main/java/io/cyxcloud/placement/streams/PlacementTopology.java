@@ -72,6 +72,8 @@ public final class PlacementTopology {
         source(topology, "placements", Topics.PLACEMENTS);
         source(topology, "shard-events", Topics.SHARD_EVENTS);
         source(topology, "stream-events", Topics.STREAM_EVENTS);
+        // all of an object partition's transaction at once, and commands would wait behind them
+        topology.addProcessor("giving-way", GivingWay::new, "stream-events");
         process(
                 topology,
                 "chunk-processor",
@@ -79,7 +81,7 @@ public final class PlacementTopology {
                 new CoalescingStore.Builder(store(CHUNK_STORE)),
                 "placements",
                 "shard-events",
-                "stream-events");
+                "giving-way");
         sink(topology, CHUNK_EVENT_SINK, Topics.CHUNK_EVENTS, "chunk-processor");
         sink(topology, NODE_COMMAND_SINK, Topics.NODE_COMMANDS, "chunk-processor");
         sink(topology, SHARD_EVENT_SINK, Topics.SHARD_EVENTS, "chunk-processor");
