@@ -2,7 +2,9 @@ package io.cyxcloud.placement.streams;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.NoSuchElementException;
@@ -33,7 +35,8 @@ import org.rocksdb.WriteOptions;
  * looks at few rows often, and a call into RocksDB costs more than the rest of it.
  */
 public final class DiskRows implements BytesStore {
-    private static final long WRITE_BUFFER_BYTES = 32L << 20;
+    private static final long WRITE_BUFFER_BYTES = 16L << 20;
+    private static final int FILES_BEFORE_COMPACTION = 8;
     private static final long CACHE_BYTES = 32L << 20;
 
     /** So few stay in a core's own cache, and are gone before the collector comes. */
@@ -72,6 +75,7 @@ public final class DiskRows implements BytesStore {
         this.options =
                 new Options()
                         .setCreateIfMissing(true)
+                        .setLevel0FileNumCompactionTrigger(FILES_BEFORE_COMPACTION)
                         .setWriteBufferSize(WRITE_BUFFER_BYTES)
                         .setMemtableWholeKeyFiltering(true)
                         .setMemtablePrefixBloomSizeRatio(BoundedRocksDb.BUFFER_FILTER_SHARE)
@@ -224,13 +228,17 @@ public final class DiskRows implements BytesStore {
         }
     }
 
+    /** In order: RocksDB then looks for a row's place from that of the one before. */
     private void write() {
+        List<Map.Entry<Bytes, Recent>> fresh =
+                recent.entrySet().stream()
+                        .filter(entry -> entry.getValue().fresh())
+                        .sorted((a, b) ->
+                                Arrays.compareUnsigned(a.getKey().get(), b.getKey().get()))
+                        .toList();
         try (WriteBatch batch = new WriteBatch()) {
-            for (Map.Entry<Bytes, Recent> entry : recent.entrySet()) {
+            for (Map.Entry<Bytes, Recent> entry : fresh) {
                 byte[] row = entry.getValue().row();
-                if (!entry.getValue().fresh()) {
-                    continue;
-                }
                 if (row == null) {
                     batch.delete(entry.getKey().get());
                 } else {
