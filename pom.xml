@@ -41,8 +41,8 @@
     <!-- test classes at a time: two where none measures time -->
     <test.forks>1</test.forks>
     <!-- The Vector API is an incubator module; Netty and RocksDB load native code. Vert.x asserts that its own thread
-         drops what is written to a connection which its client has just closed: it is the writer's. The collector is the launcher's. -->
-    <jvm.flags>--add-modules=jdk.incubator.vector --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --add-opens=java.base/java.nio=ALL-UNNAMED -Dio.netty.tryReflectionSetAccessible=true -da:io.vertx.core.net.impl.VertxConnection -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:SweeperThreshold=100</jvm.flags>
+         drops what is written to a connection which its client has just closed: it is the writer's. Collector and pages are the launcher's. -->
+    <jvm.flags>--add-modules=jdk.incubator.vector --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --add-opens=java.base/java.nio=ALL-UNNAMED -Dio.netty.tryReflectionSetAccessible=true -da:io.vertx.core.net.impl.VertxConnection -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:SweeperThreshold=100 -XX:+UseTransparentHugePages</jvm.flags>
   </properties>
 
   <dependencyManagement>
@@ -191,6 +191,7 @@
             <!-- each run is too short for the optimising compiler to pay -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>
+            <arg>-J-XX:MetaspaceSize=256m</arg>
             <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
           </compilerArgs>
           <annotationProcessorPaths>

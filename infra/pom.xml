@@ -7,6 +7,8 @@
   <name>CyxCloud infra</name>
   <description>The cyxcloud command, embedded development cluster, PKI, end-to-end tests</description>
 
+  <properties><test.forks>2</test.forks></properties>
+
   <dependencies>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>events</artifactId></dependency>
     <dependency><groupId>io.cyxcloud</groupId><artifactId>shard-store</artifactId></dependency>
@@ -109,7 +111,7 @@
       </build>
     </profile>
     <profile>
-      <!-- tests under faults run for minutes -->
+      <!-- tests under faults run for minutes, and the large object is the largest there is -->
       <id>long</id>
       <build>
         <plugins>
@@ -117,7 +119,7 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
-              <systemPropertyVariables><seconds>300</seconds></systemPropertyVariables>
+              <systemPropertyVariables><seconds>300</seconds><large.mib>5120</large.mib></systemPropertyVariables>
             </configuration>
           </plugin>
         </plugins>

@@ -26,15 +26,16 @@ import software.amazon.awssdk.core.async.AsyncResponseTransformer;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 
 /**
- * 5 GiB, the largest PUT there is, goes through a gateway whose process has less than 512 MiB of
- * heap and less than 512 MiB of direct memory, and comes back.
+ * An object with more bytes than an int counts goes through a gateway whose process has less than
+ * 512 MiB of heap and less than 512 MiB of direct memory, and comes back. With {@code -Plong} it
+ * has 5 GiB, the largest PUT there is.
  */
 class LargeObjectIT {
     private static final Duration START_MAX = Duration.ofMinutes(2);
-    private static final long SIZE = Long.getLong("large.bytes", 5L << 30);
+    private static final long SIZE = Long.getLong("large.mib", 2_100) << 20;
 
     @Test
-    void fiveGibibytesPassThroughBoundedMemory(@TempDir Path folder) throws Exception {
+    void gibibytesPassThroughBoundedMemory(@TempDir Path folder) throws Exception {
         int port = freePort();
         try (TestCluster cluster =
                         TestCluster.start(folder.resolve("data"), "dev.nodeCapacity=8GiB");
