@@ -41,6 +41,9 @@ public final class BenchFoldCommand implements Callable<Integer> {
     private static final double NS_PER_SECOND = 1e9;
     private static final int PER_CPU_SECOND_MIN = 100_000;
 
+    /** Of a process's CPU time: less may be counted as none. */
+    private static final long TICK_NS = 10_000_000;
+
     @Spec CommandSpec spec;
 
     @Option(
@@ -127,7 +130,7 @@ public final class BenchFoldCommand implements Callable<Integer> {
             double recordNs = log.size() * NS_PER_SECOND;
             return new Round(
                     recordNs / (System.nanoTime() - beganNs),
-                    recordNs / Math.max(1, process.getProcessCpuTime() - beganCpuNs),
+                    recordNs / Math.max(TICK_NS, process.getProcessCpuTime() - beganCpuNs),
                     partition.digest().rowCount());
         } finally {
             rows.close();

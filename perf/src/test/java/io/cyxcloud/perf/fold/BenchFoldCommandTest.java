@@ -26,7 +26,7 @@ class BenchFoldCommandTest {
         StringWriter out = new StringWriter();
         CommandLine line = new CommandLine(new BenchCommand());
         line.setOut(new PrintWriter(out, true));
-        // most of what so few cost is the writing of a file
+        // a round takes a tick of the clock at least
         assertThat(line.execute("fold", "--records", "1", "--rounds", "1", "--check")).isOne();
         assertThat(out.toString()).contains("MISSED");
     }
