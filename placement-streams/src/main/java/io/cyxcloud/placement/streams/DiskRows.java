@@ -223,8 +223,8 @@ public final class DiskRows implements BytesStore {
         recentBytes += recentRow == null ? 0 : recentRow.length;
         if (recent.size() >= RECENT_ROWS_MAX || recentBytes >= RECENT_BYTES_MAX) {
             write();
-            unwrittenByTable
-                    .clear(); // to keep a table's keys in order pays only while it is scanned
+            // to keep a table's keys in order pays only while it is scanned
+            unwrittenByTable.clear();
         }
     }
 

@@ -18,6 +18,9 @@ class DiskRowsTest {
     private static final int OPERATIONS = 30_000;
     private static final int KEYS = 3_000;
 
+    /** Every other one has no scan, and more rows than are kept back. */
+    private static final int STRETCH = 6_000;
+
     private final long seed = Long.getLong("seed", System.nanoTime());
     private final Random random = new Random(seed);
 
@@ -27,7 +30,8 @@ class DiskRowsTest {
         MapStore model = new MapStore();
         for (int i = 0; i < OPERATIONS; i++) {
             Bytes key = key();
-            switch (random.nextInt(20)) {
+            boolean scans = i / STRETCH % 2 == 0;
+            switch (random.nextInt(scans ? 0 : 1, 20)) {
                 case 0 -> {
                     Bytes other = key();
                     Bytes from = key.compareTo(other) < 0 ? key : other;
