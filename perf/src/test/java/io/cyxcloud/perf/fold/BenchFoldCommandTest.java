@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.perf.BenchCommand;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -16,9 +17,11 @@ class BenchFoldCommandTest {
         line.setOut(new PrintWriter(out, true));
         assertThat(line.execute("fold", "--records", "500", "--rounds", "2", "--inline", "100"))
                 .isZero();
-        assertThat(out.toString())
-                .containsPattern("round 1: [\\d,]+ records a second.*\nround 2: .*\n.* median ")
-                .hasLineCount(3);
+        List<String> lines = out.toString().lines().toList();
+        assertThat(lines).hasSize(3).last().asString().contains(" median ");
+        assertThat(lines.subList(0, 2))
+                .allSatisfy(text ->
+                        assertThat(text).containsPattern("round \\d: [\\d,]+ records a second"));
     }
 
     @Test
