@@ -40,6 +40,8 @@
     <nullaway.version>0.14.3</nullaway.version>
     <!-- test classes at a time: two where none measures time -->
     <test.forks>1</test.forks>
+    <!-- JUnit tag expression that selects integration tests -->
+    <it.tags>!faults</it.tags>
     <!-- The Vector API is an incubator module; Netty and RocksDB load native code. Vert.x asserts that its own thread
          drops what is written to a connection which its client has just closed: it is the writer's. Collector and pages are the launcher's. -->
     <jvm.flags>--add-modules=jdk.incubator.vector --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --add-opens=java.base/java.nio=ALL-UNNAMED -Dio.netty.tryReflectionSetAccessible=true -da:io.vertx.core.net.impl.VertxConnection -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:SweeperThreshold=100 -XX:+UseTransparentHugePages</jvm.flags>
@@ -206,13 +208,24 @@
       </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version>
-        <configuration><argLine>${jvm.flags} -Xmx1g -XX:MaxDirectMemorySize=2g</argLine><trimStackTrace>false</trimStackTrace></configuration>
+        <configuration>
+          <argLine>${jvm.flags} -Xmx1g -XX:MaxDirectMemorySize=2g</argLine><trimStackTrace>false</trimStackTrace>
+          <groups>${it.tags}</groups>
+        </configuration>
         <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <profile>
+      <!-- Runs only the fault suites: integration tests tagged "faults". Some mount file systems and need root. -->
+      <id>faults</id>
+      <properties><it.tags>faults</it.tags></properties>
+      <build><plugins><plugin>
+        <artifactId>maven-surefire-plugin</artifactId><configuration><skipTests>true</skipTests></configuration>
+      </plugin></plugins></build>
+    </profile>
     <profile>
       <!-- The formatter needs Maven itself on JDK 25: `JAVA_HOME=<jdk 25> mvn verify` checks, `mvn spotless:apply` formats. -->
       <id>format</id>

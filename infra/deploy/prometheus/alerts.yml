@@ -41,6 +41,14 @@ groups:
           runbook: >-
             `./cyxcloud status` gives the reasons, the worst first. If it cannot ask, look at the brokers, then at
             placement: /readyz on the metrics port of each process says what it lacks.
+      - alert: CyxCloudNeedsOperator
+        expr: max by (kind) (cyxcloud_cluster_alerts) > 0
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "The cluster has an active alert of kind {{ $labels.kind }}"
+          runbook: >-
+            `./cyxcloud status` describes the condition and names the command that resolves it.
       - alert: CyxCloudNotWatched
         expr: absent(cyxcloud_cluster_state)
         for: 5m

@@ -135,6 +135,13 @@ public sealed interface MetadataAnswer {
         }
     }
 
+    /** The active alerts of a partition, at most one of each kind. */
+    record AlertsAnswer(List<Alert> alerts) implements MetadataAnswer {
+        public AlertsAnswer {
+            alerts = List.copyOf(alerts);
+        }
+    }
+
     record StoredSizeAnswer(StoredSize size) implements MetadataAnswer {}
 
     record OwnersAnswer(List<OwnedPartition> owners) implements MetadataAnswer {

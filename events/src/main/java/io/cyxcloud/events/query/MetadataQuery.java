@@ -209,6 +209,9 @@ public sealed interface MetadataQuery {
         }
     }
 
+    /** The partition's active alerts. Not linearizable: a fold that has stopped responds too. */
+    record FindAlerts(MetadataTable table, int partition) implements MetadataQuery {}
+
     /** Who owns which partition; any instance answers. */
     record FindOwners(MetadataTable table) implements MetadataQuery {
         @Override

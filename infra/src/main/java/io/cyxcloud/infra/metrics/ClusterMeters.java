@@ -1,5 +1,6 @@
 package io.cyxcloud.infra.metrics;
 
+import io.cyxcloud.events.query.AlertKind;
 import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.infra.status.core.ClusterStatus;
@@ -42,6 +43,13 @@ public final class ClusterMeters {
         this.nodeUsed = group.table("cyxcloud.cluster.node.used.bytes", "Bytes on each node");
         this.nodeCapacity =
                 group.table("cyxcloud.cluster.node.capacity.bytes", "Bytes each node may store");
+        for (AlertKind kind : AlertKind.values()) {
+            group.gauge(
+                    "cyxcloud.cluster.alerts",
+                    "Active alerts by kind; 'cyxcloud status' shows their messages",
+                    Tags.of("kind", MeterGroup.text(kind)),
+                    () -> alertCount(kind));
+        }
         gauge(
                 group,
                 "repairs",
@@ -88,6 +96,13 @@ public final class ClusterMeters {
         for (MultiGauge table : List.of(chunks, nodes, nodeUsed, nodeCapacity)) {
             table.register(List.of(), true);
         }
+    }
+
+    private double alertCount(AlertKind kind) {
+        ClusterStatus status = seen;
+        return status == null
+                ? Double.NaN
+                : (double) status.alerts().stream().filter(alert -> alert.kind() == kind).count();
     }
 
     private void gauge(

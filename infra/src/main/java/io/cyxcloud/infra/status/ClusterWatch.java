@@ -4,7 +4,9 @@ import io.cyxcloud.events.log.EventFeed;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.RecordRates;
 import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.query.Alert;
 import io.cyxcloud.events.query.ChunkCount;
+import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.query.ObjectCount;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.RepairEvent;
@@ -23,6 +25,7 @@ import io.cyxcloud.placement.client.ClusterView;
 import io.cyxcloud.placement.client.MetadataUnavailableException;
 import io.cyxcloud.placement.client.StateCounts;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -109,7 +112,8 @@ public final class ClusterWatch implements AutoCloseable {
                 repairs.failedInMinute(nowMs),
                 new Rates(
                         perSecond.getOrDefault(Topics.OBJECT_COMMANDS, 0.0),
-                        perSecond.getOrDefault(Topics.SHARD_EVENTS, 0.0)));
+                        perSecond.getOrDefault(Topics.SHARD_EVENTS, 0.0)),
+                alerts());
     }
 
     @Override
@@ -128,6 +132,19 @@ public final class ClusterWatch implements AutoCloseable {
             case RepairEvent event -> repairs.apply(event);
             default -> throw new IllegalStateException("not asked for: " + entry.topic());
         }
+    }
+
+    private List<Alert> alerts() {
+        List<Alert> alerts = new ArrayList<>();
+        try {
+            alerts.addAll(counts.alerts(MetadataTable.BUCKETS, 1));
+            alerts.addAll(counts.alerts(MetadataTable.IDENTITY, 1));
+            alerts.addAll(counts.alerts(MetadataTable.OBJECTS, objectPartitions));
+            alerts.addAll(counts.alerts(MetadataTable.CHUNKS, chunkPartitions));
+        } catch (MetadataUnavailableException e) {
+            LOG.warn("could not read the alerts of all metadata partitions: {}", e.getMessage());
+        }
+        return alerts.stream().distinct().toList();
     }
 
     private @Nullable Redundancy redundancy() {

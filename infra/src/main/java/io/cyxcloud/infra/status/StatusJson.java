@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.query.Alert;
 import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.infra.status.core.ClusterStatus;
 import io.cyxcloud.infra.status.core.NodeStatus;
@@ -43,6 +44,13 @@ public final class StatusJson {
                     .put("buckets", status.stored().bucketCount())
                     .put("objects", status.stored().objectCount())
                     .put("bytes", status.stored().sizeBytes());
+        }
+        ArrayNode alerts = json.putArray("alerts");
+        for (Alert alert : status.alerts()) {
+            alerts.addObject()
+                    .put("kind", alert.kind().name().toLowerCase(Locale.ROOT))
+                    .put("critical", alert.critical())
+                    .put("message", alert.message());
         }
         json.set("repair", repair(status));
         json.putObject("rates")

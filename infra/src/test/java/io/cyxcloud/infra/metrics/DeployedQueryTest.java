@@ -127,6 +127,7 @@ class DeployedQueryTest {
                 List.of(),
                 0,
                 0,
-                new Rates(0, 0));
+                new Rates(0, 0),
+                List.of());
     }
 }

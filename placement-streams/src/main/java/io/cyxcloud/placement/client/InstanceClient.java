@@ -3,6 +3,7 @@ package io.cyxcloud.placement.client;
 import io.cyxcloud.events.query.MetadataAnswer;
 import io.cyxcloud.events.query.MetadataAnswer.UnavailableAnswer;
 import io.cyxcloud.events.query.MetadataQuery;
+import io.cyxcloud.events.query.MetadataQuery.FindAlerts;
 import io.cyxcloud.events.query.MetadataQuery.FindBucket;
 import io.cyxcloud.events.query.MetadataQuery.FindBucketOutcome;
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
@@ -120,6 +121,7 @@ final class InstanceClient implements AutoCloseable {
                     askAlone(to, query, staleOk, withinMs);
             case FindObject _,
                     FindObjectAsOf _,
+                    FindAlerts _,
                     FindHistory _,
                     FindStoredSize _,
                     FindObjectOutcome _,

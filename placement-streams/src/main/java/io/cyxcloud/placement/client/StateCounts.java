@@ -1,14 +1,18 @@
 package io.cyxcloud.placement.client;
 
+import io.cyxcloud.events.query.Alert;
 import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.events.query.MetadataAnswer;
+import io.cyxcloud.events.query.MetadataAnswer.AlertsAnswer;
 import io.cyxcloud.events.query.MetadataAnswer.BucketsAnswer;
 import io.cyxcloud.events.query.MetadataAnswer.ChunkCountsAnswer;
 import io.cyxcloud.events.query.MetadataAnswer.ObjectCountsAnswer;
 import io.cyxcloud.events.query.MetadataQuery;
+import io.cyxcloud.events.query.MetadataQuery.FindAlerts;
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.MetadataQuery.FindChunkCounts;
 import io.cyxcloud.events.query.MetadataQuery.FindObjectCounts;
+import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.query.ObjectCount;
 import io.cyxcloud.events.value.TlsFiles;
 import java.time.Duration;
@@ -92,6 +96,24 @@ public final class StateCounts implements AutoCloseable {
         return asker.ask(new FindBuckets(""), BucketsAnswer.class, Deadline.in(deadline))
                 .rows()
                 .size();
+    }
+
+    /**
+     * Returns the distinct active alerts of a table's partitions.
+     *
+     * @throws MetadataUnavailableException if a partition does not respond within the deadline
+     */
+    public List<Alert> alerts(MetadataTable table, int partitionCount) {
+        return everywhere(
+                        partitionCount,
+                        partition -> new FindAlerts(table, partition),
+                        AlertsAnswer.class,
+                        AlertsAnswer::alerts,
+                        _ -> 0)
+                .counts()
+                .stream()
+                .distinct()
+                .toList();
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.query.BucketReply.BucketDone;
 import io.cyxcloud.events.query.IdentityReply;
 import io.cyxcloud.events.query.MetadataAnswer;
+import io.cyxcloud.events.query.MetadataAnswer.AlertsAnswer;
 import io.cyxcloud.events.query.MetadataAnswer.BucketAnswer;
 import io.cyxcloud.events.query.MetadataAnswer.BucketOutcomeAnswer;
 import io.cyxcloud.events.query.MetadataAnswer.BucketsAnswer;
@@ -31,6 +32,7 @@ import io.cyxcloud.events.query.MetadataAnswer.UploadPageAnswer;
 import io.cyxcloud.events.query.MetadataAnswer.UsersAnswer;
 import io.cyxcloud.events.query.MetadataAnswer.VersionPageAnswer;
 import io.cyxcloud.events.query.MetadataQuery;
+import io.cyxcloud.events.query.MetadataQuery.FindAlerts;
 import io.cyxcloud.events.query.MetadataQuery.FindBucket;
 import io.cyxcloud.events.query.MetadataQuery.FindBucketOutcome;
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
@@ -168,6 +170,7 @@ public final class QueryService implements MetadataRoute {
                         ListObjectsAsOf _,
                         ListUploads _,
                         ListVersions _,
+                        FindAlerts _,
                         FindDigest _,
                         FindChunkCounts _,
                         FindObjectCounts _,
@@ -270,6 +273,8 @@ public final class QueryService implements MetadataRoute {
                 case FindDigest find -> digest(find, wait.untilNs());
                 case FindChunkCounts find -> counts(find, wait.untilNs());
                 case FindObjectCounts find -> counts(find, wait.untilNs());
+                case FindAlerts find ->
+                        new AlertsAnswer(served.open(find.table(), find.partition()).alerts());
                 case FindOwners find -> new OwnersAnswer(owners.owners(find.table()));
             };
         } catch (NotServedException | InvalidStateStoreException e) {

@@ -1,11 +1,15 @@
 package io.cyxcloud.placement.streams;
 
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.query.Alert;
+import io.cyxcloud.events.query.AlertKind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.concurrent.locks.StampedLock;
 import java.util.function.Supplier;
@@ -28,6 +32,7 @@ public final class OpenPartition<R> {
     private final StampedLock rowsLock = new StampedLock();
     private final PriorityQueue<Waiter> waiters = new PriorityQueue<>();
     private final @Nullable Outcomes<R> outcomes;
+    private final Map<AlertKind, Alert> alerts = new ConcurrentSkipListMap<>();
     private long applied;
     private volatile boolean ended; // changed under the monitor
     private boolean closed; // guarded by storeLock
@@ -70,6 +75,20 @@ public final class OpenPartition<R> {
         }
         done.complete(null);
         return done;
+    }
+
+    /** Returns the active alerts, ordered by kind. */
+    public List<Alert> alerts() {
+        return List.copyOf(alerts.values());
+    }
+
+    /** Replaces the alert of the same kind. Alerts are in memory: a task raises them on opening. */
+    void raise(Alert alert) {
+        alerts.put(alert.kind(), alert);
+    }
+
+    void clear(AlertKind kind) {
+        alerts.remove(kind);
     }
 
     /** Gives up a wait. */

@@ -57,6 +57,16 @@ public final class ServedPartitions {
         };
     }
 
+    /** Returns a partition of any table; throws {@link NotServedException} if it is not here. */
+    public OpenPartition<?> open(MetadataTable table, int partition) {
+        return switch (table) {
+            case BUCKETS -> bucket(partition).open();
+            case OBJECTS -> object(partition).open();
+            case CHUNKS -> chunk(partition).open();
+            case IDENTITY -> identity(partition).open();
+        };
+    }
+
     /** The partitions of a table that are here, and the last offset applied of each. */
     public Map<Integer, Long> applied(MetadataTable table) {
         Map<Integer, Long> applied = new TreeMap<>();

@@ -1,5 +1,6 @@
 package io.cyxcloud.infra.status.core;
 
+import io.cyxcloud.events.query.Alert;
 import io.cyxcloud.events.value.ClusterMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param stored null when metadata did not tell
  * @param rebuiltInMinute shards that repair brought back in the last minute
  * @param failedInMinute attempts of repair that failed in the last minute
+ * @param alerts active conditions that need an operator
  */
 public record ClusterStatus(
         long atMs,
@@ -22,14 +24,16 @@ public record ClusterStatus(
         List<RepairUnderWay> repairs,
         long rebuiltInMinute,
         long failedInMinute,
-        Rates rates) {
+        Rates rates,
+        List<Alert> alerts) {
     public ClusterStatus {
         nodes = List.copyOf(nodes);
         repairs = List.copyOf(repairs);
+        alerts = List.copyOf(alerts);
     }
 
     public Verdict verdict() {
-        return Verdict.of(map, nodes, redundancy);
+        return Verdict.of(map, nodes, redundancy).with(alerts);
     }
 
     /** What all nodes that were heard hold. */

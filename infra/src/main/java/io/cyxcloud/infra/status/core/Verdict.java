@@ -1,5 +1,6 @@
 package io.cyxcloud.infra.status.core;
 
+import io.cyxcloud.events.query.Alert;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.StorageClass;
@@ -98,6 +99,20 @@ public record Verdict(State state, List<String> reasons) {
                         : bad.isEmpty() ? State.HEALTHY : State.DEGRADED;
         grave.addAll(bad);
         return new Verdict(state, grave);
+    }
+
+    /**
+     * Adds the alerts' messages as reasons, critical ones first, and worsens the state to match.
+     */
+    public Verdict with(List<Alert> alerts) {
+        List<String> all = new ArrayList<>();
+        alerts.stream().filter(Alert::critical).map(Alert::message).forEach(all::add);
+        boolean unavailable = state == State.UNAVAILABLE || !all.isEmpty();
+        all.addAll(reasons);
+        alerts.stream().filter(alert -> !alert.critical()).map(Alert::message).forEach(all::add);
+        return all.isEmpty()
+                ? this
+                : new Verdict(unavailable ? State.UNAVAILABLE : State.DEGRADED, all);
     }
 
     /** When nothing can be asked at all. */

@@ -3,6 +3,8 @@ package io.cyxcloud.infra.status.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.query.Alert;
+import io.cyxcloud.events.query.AlertKind;
 import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.RepairEvent.RepairCancelled;
@@ -34,6 +36,19 @@ class StatusFoldsTest {
     private static final long LEASE_MS = 300_000;
 
     private final long seed = Long.getLong("seed", System.nanoTime());
+
+    @Test
+    void anAlertMakesAHealthyClusterDegradedAndACriticalOneMakesItUnavailable() {
+        Verdict healthy = new Verdict(State.HEALTHY, List.of());
+        Alert warning = new Alert(AlertKind.CLOCK_JUMP, false, "warning");
+        Alert critical = new Alert(AlertKind.LOG_DIVERGED, true, "critical");
+
+        assertThat(healthy.with(List.of())).isEqualTo(healthy);
+        assertThat(healthy.with(List.of(warning)))
+                .isEqualTo(new Verdict(State.DEGRADED, List.of("warning")));
+        assertThat(new Verdict(State.DEGRADED, List.of("other")).with(List.of(warning, critical)))
+                .isEqualTo(new Verdict(State.UNAVAILABLE, List.of("critical", "other", "warning")));
+    }
 
     @Test
     void aNodeIsShownWithItsLastHeartbeat() {
