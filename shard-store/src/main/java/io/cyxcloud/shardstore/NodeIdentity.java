@@ -1,7 +1,7 @@
 package io.cyxcloud.shardstore;
 
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.shardstore.disk.DurableFile;
 import io.cyxcloud.shardstore.disk.StorageFolderException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,7 +49,7 @@ final class NodeIdentity {
     /** The disk's own id, drawn when its folder is first used. */
     private static String claim(Path folder, NodeId id) throws IOException {
         Path file = folder.resolve(FILE_NAME);
-        Files.createDirectories(folder);
+        DurableFiles.createDirectories(folder);
         if (!Files.exists(file)) {
             return write(file, id);
         }
@@ -64,7 +64,7 @@ final class NodeIdentity {
 
     private static String write(Path file, NodeId id) throws IOException {
         String disk = UUID.randomUUID().toString();
-        DurableFile.write(file, id.value() + "\n" + disk + "\n");
+        DurableFiles.replace(file, id.value() + "\n" + disk + "\n");
         return disk;
     }
 }

@@ -1,6 +1,6 @@
 package io.cyxcloud.shardstore;
 
-import io.cyxcloud.shardstore.disk.DurableFile;
+import io.cyxcloud.events.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -49,7 +49,7 @@ record NodeStart(long startedMs, long previousMs, boolean isElsewhere) {
     void keep(List<Path> folders) {
         for (Path folder : folders) {
             try {
-                DurableFile.write(
+                DurableFiles.replace(
                         folder.resolve(FILE_NAME), startedMs + "\n" + place(folder) + "\n");
             } catch (IOException e) {
                 LOG.warn("{} of {} cannot be written: {}", FILE_NAME, folder, e.toString());

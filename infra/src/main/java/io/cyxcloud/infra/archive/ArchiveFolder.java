@@ -1,13 +1,10 @@
 package io.cyxcloud.infra.archive;
 
+import io.cyxcloud.events.file.DurableFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /**
@@ -28,32 +25,8 @@ public record ArchiveFolder(Path root) implements Archive {
 
     @Override
     public boolean create(String name, byte[] content) throws IOException {
-        Files.createDirectories(root);
-        Path part = root.resolve(name + "-" + ProcessHandle.current().pid() + ".part");
-        try {
-            try (FileChannel file =
-                    FileChannel.open(
-                            part,
-                            StandardOpenOption.CREATE,
-                            StandardOpenOption.WRITE,
-                            StandardOpenOption.TRUNCATE_EXISTING)) {
-                ByteBuffer rest = ByteBuffer.wrap(content);
-                while (rest.hasRemaining()) {
-                    file.write(rest);
-                }
-                file.force(true);
-            }
-            // unlike a rename, this replaces nothing
-            Files.createLink(root.resolve(name), part);
-        } catch (FileAlreadyExistsException e) {
-            return false;
-        } finally {
-            Files.deleteIfExists(part);
-        }
-        try (FileChannel folder = FileChannel.open(root, StandardOpenOption.READ)) {
-            folder.force(true);
-        }
-        return true;
+        DurableFiles.createDirectories(root);
+        return DurableFiles.create(root.resolve(name), content);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.cyxcloud.infra.archive;
 
+import io.cyxcloud.events.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ final class BoundedFolder implements Archive {
      * @param name of the export's folder in it
      */
     BoundedFolder(Path bounded, String name, long bytesMax) throws IOException {
-        this.bounded = Files.createDirectories(bounded);
+        this.bounded = DurableFiles.createDirectories(bounded);
         this.folder = new ArchiveFolder(bounded.resolve(name));
         this.bytesMax = bytesMax;
         try (Stream<Path> tree = Files.walk(bounded)) {

@@ -1,14 +1,17 @@
 package io.cyxcloud.infra.broker;
 
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.config.CyxConfig;
+import io.cyxcloud.infra.process.FolderTree;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Properties;
+import java.util.stream.Stream;
 import kafka.server.KafkaConfig;
 import kafka.server.KafkaRaftServer;
 import org.apache.kafka.common.Uuid;
@@ -36,6 +39,8 @@ public final class BrokerServer implements AutoCloseable {
 
     private static final String CONTROLLER_LISTENER = "CONTROLLER";
     private static final String FORMATTED = "meta.properties";
+    private static final String FORMAT_STAGING = "format.part";
+    private static final String CLEAN_SHUTDOWN = ".kafka_cleanshutdown";
 
     private final KafkaRaftServer server;
 
@@ -47,9 +52,14 @@ public final class BrokerServer implements AutoCloseable {
     public static BrokerServer start(CyxConfig.Broker config) {
         Path folder = config.dataDir().toAbsolutePath();
         try {
-            Files.createDirectories(folder);
+            DurableFiles.createDirectories(folder);
+            FolderTree.delete(folder.resolve(FORMAT_STAGING));
             if (!Files.exists(folder.resolve(FORMATTED))) {
                 format(config, folder);
+            } else if (!Files.exists(folder.resolve(CLEAN_SHUTDOWN))) {
+                // A broker that was killed between a write and its sync left that batch in the page
+                // cache. Recovery would serve it, and acknowledge its retry, without a sync.
+                DurableFiles.syncTree(folder);
             }
         } catch (IOException e) {
             throw new OperatorException("broker folder " + folder + " cannot be written: " + e, e);
@@ -80,17 +90,22 @@ public final class BrokerServer implements AutoCloseable {
         server.awaitShutdown();
     }
 
+    /**
+     * Formats the directory atomically. Kafka's formatter syncs {@code meta.properties} but not the
+     * bootstrap metadata, so it writes to a staging directory, and that file is moved last.
+     */
     static void format(CyxConfig.Broker config, Path folder) throws IOException {
         if (config.voters().size() > 1 && config.clusterId().isEmpty()) {
             throw new OperatorException("broker.clusterId: several brokers need the same one");
         }
+        Path staging = folder.resolve(FORMAT_STAGING);
         Formatter formatter =
                 new Formatter()
                         .setClusterId(
                                 config.clusterId().isEmpty() ? newClusterId() : config.clusterId())
                         .setNodeId(config.id())
-                        .addDirectory(folder.toString())
-                        .setMetadataLogDirectory(folder.toString())
+                        .addDirectory(staging.toString())
+                        .setMetadataLogDirectory(staging.toString())
                         .setControllerListenerName(CONTROLLER_LISTENER)
                         .setReleaseVersion(MetadataVersion.LATEST_PRODUCTION)
                         .setIgnoreFormatted(true)
@@ -102,6 +117,13 @@ public final class BrokerServer implements AutoCloseable {
         } catch (Exception e) {
             throw new IOException(e);
         }
+        try (Stream<Path> files = Files.list(staging)) {
+            for (Path file : files.filter(one -> !one.endsWith(FORMATTED)).toList()) {
+                DurableFiles.move(file, folder.resolve(file.getFileName()));
+            }
+        }
+        DurableFiles.move(staging.resolve(FORMATTED), folder.resolve(FORMATTED));
+        Files.delete(staging);
         LOG.info("formatted {} as cluster {}", folder, formatter.clusterId());
     }
 
@@ -137,6 +159,10 @@ public final class BrokerServer implements AutoCloseable {
                         Map.entry(
                                 "log.segment.bytes", String.valueOf(config.segmentSize().bytes())),
                         Map.entry("log.index.size.max.bytes", "1048576"),
+                        // Sync every batch before it is acknowledged or visible to consumers. As
+                        // a broker default it also covers existing topics, changelogs, consumer
+                        // offsets and transaction state, so no transaction survives in part (D159).
+                        Map.entry("log.flush.interval.messages", "1"),
                         Map.entry("auto.create.topics.enable", "false"),
                         Map.entry("default.replication.factor", replicas),
                         Map.entry("min.insync.replicas", replicasInSyncMin),
@@ -168,7 +194,8 @@ public final class BrokerServer implements AutoCloseable {
                         // the controller would write and sync an empty record twice a second
                         Map.entry("metadata.max.idle.interval.ms", "0"),
                         Map.entry("num.network.threads", "2"),
-                        Map.entry("num.io.threads", "4"),
+                        // a request handler blocks while it syncs
+                        Map.entry("num.io.threads", "8"),
                         Map.entry("num.recovery.threads.per.data.dir", "2"),
                         Map.entry("background.threads", "2"),
                         // the default cleaner buffer takes 128 MiB of the heap

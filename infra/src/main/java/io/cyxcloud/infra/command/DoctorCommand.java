@@ -27,8 +27,8 @@ import picocli.CommandLine.Spec;
         name = "doctor",
         description = "Say what is wrong with this installation, and what to do.",
         footer = {
-            "Looks at the configuration, certificates, disks, limits, ports, brokers, topics and"
-                    + " clocks. Whether the data is well, 'cyxcloud status' and 'verify' say.",
+            "Looks at the configuration, certificates, disks, limits, ports, brokers, topics,"
+                    + " durability and clocks. Whether the data is well, 'cyxcloud status' and 'verify' say.",
             "Exit code: 0 nothing is wrong, 1 something is."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields

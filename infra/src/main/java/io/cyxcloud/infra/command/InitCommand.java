@@ -1,5 +1,6 @@
 package io.cyxcloud.infra.command;
 
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.pki.ClusterAuthority;
@@ -100,7 +101,7 @@ public final class InitCommand implements Callable<Integer> {
             var _ = RootCredentials.generate(credentials);
         }
         Path keys = dir.resolve("keys").resolve("master.key");
-        Files.createDirectories(keys.getParent());
+        DurableFiles.createParents(keys);
         try {
             var _ = FileKeyProvider.open(keys);
         } catch (IngestException e) {

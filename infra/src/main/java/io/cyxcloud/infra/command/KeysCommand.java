@@ -1,5 +1,6 @@
 package io.cyxcloud.infra.command;
 
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.config.ConfigValue;
 import io.cyxcloud.infra.status.EventJson;
@@ -263,7 +264,7 @@ public final class KeysCommand {
                 key.open(now -> {
                     List<String> lines =
                             KeyShares.split(KeyFile.read(key.file, now), shares, threshold);
-                    Files.createDirectories(folder);
+                    DurableFiles.createDirectories(folder);
                     List<Path> files = new ArrayList<>();
                     for (String line : lines) {
                         Path file = folder.resolve("share-" + (files.size() + 1));

@@ -1,5 +1,6 @@
 package io.cyxcloud.infra.command;
 
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
@@ -134,6 +135,8 @@ public final class StoreCommand {
             while (bytes.hasRemaining()) {
                 channel.write(bytes);
             }
+            channel.force(true);
         }
+        DurableFiles.syncParent(file);
     }
 }

@@ -1,5 +1,6 @@
 package io.cyxcloud.infra.dev;
 
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.infra.OperatorException;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
@@ -40,7 +41,7 @@ public final class DevDatabase implements AutoCloseable {
     static DevDatabase start(Path folder, int port) {
         Path files = folder.resolve("files").toAbsolutePath();
         try {
-            Files.createDirectories(folder);
+            DurableFiles.createDirectories(folder);
             stopLeftover(files.resolve("postmaster.pid"));
             return new DevDatabase(
                     EmbeddedPostgres.builder()

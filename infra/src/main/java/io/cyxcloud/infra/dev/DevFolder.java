@@ -1,5 +1,6 @@
 package io.cyxcloud.infra.dev;
 
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.pki.ClusterAuthority;
@@ -39,7 +40,7 @@ public final class DevFolder implements AutoCloseable {
     /** Makes the folder where it is new, and takes it. */
     public static DevFolder open(Path root) {
         try {
-            Files.createDirectories(root);
+            DurableFiles.createDirectories(root);
             Path file = root.resolve("lock");
             FileChannel channel =
                     FileChannel.open(

@@ -1,5 +1,6 @@
 package io.cyxcloud.infra.dev;
 
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.infra.broker.BrokerServer;
 import io.cyxcloud.infra.config.ConfigLoader;
@@ -144,7 +145,7 @@ final class DevPlan {
     private String clusterId() throws IOException {
         Path file = folder.clusterId();
         if (!Files.exists(file)) {
-            Files.writeString(file, BrokerServer.newClusterId() + "\n");
+            DurableFiles.replace(file, BrokerServer.newClusterId() + "\n");
         }
         return Files.readString(file).strip();
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.config.CyxConfig;
 import java.io.IOException;
@@ -189,7 +190,7 @@ public record DevPorts(
         ports.put("console", console);
         ports.put("database", database);
         try {
-            Files.writeString(root.resolve(FILE), YAML.writeValueAsString(file));
+            DurableFiles.replace(root.resolve(FILE), YAML.writeValueAsString(file));
         } catch (IOException e) {
             throw new OperatorException(
                     root.resolve(FILE) + " cannot be written: " + e.getMessage(), e);

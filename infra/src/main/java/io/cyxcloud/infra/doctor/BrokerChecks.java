@@ -50,6 +50,7 @@ public final class BrokerChecks {
             List<Diagnosis> topics = TopicChecks.run(admin);
             found.addAll(topics);
             if (topics.stream().noneMatch(one -> one.grade() == Grade.PROBLEM)) {
+                found.add(DurabilityCheck.run(admin));
                 found.add(clocks(admin));
             }
         } catch (LogUnavailableException | KafkaException e) {

@@ -1,10 +1,13 @@
 package io.cyxcloud.infra.pki;
 
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -255,11 +258,17 @@ public final class ClusterAuthority {
     }
 
     private void record(X509Certificate issued) throws IOException {
-        Files.writeString(
-                recordFile(),
-                described(issued).line() + "\n",
-                StandardOpenOption.CREATE,
-                StandardOpenOption.APPEND);
+        // Rewritten, not appended to: a power cut during an append can leave a partial line.
+        // The lock keeps concurrent `pki issue` commands from dropping each other's lines.
+        try (FileChannel lockFile =
+                        FileChannel.open(
+                                folder.resolve("issued.lock"),
+                                StandardOpenOption.CREATE,
+                                StandardOpenOption.WRITE);
+                FileLock _ = lockFile.lock()) {
+            String earlier = Files.exists(recordFile()) ? Files.readString(recordFile()) : "";
+            DurableFiles.replace(recordFile(), earlier + described(issued).line() + "\n");
+        }
     }
 
     private static IssuedCertificate described(X509Certificate certificate) {

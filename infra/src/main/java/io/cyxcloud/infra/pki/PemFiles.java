@@ -1,14 +1,10 @@
 package io.cyxcloud.infra.pki;
 
+import io.cyxcloud.events.file.DurableFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.SeekableByteChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
@@ -26,8 +22,7 @@ import java.util.Set;
 /** PEM on disk: certificates for all to read, keys (PKCS#8) and folders for the owner only. */
 public final class PemFiles {
     private static final int LINE_CHARS = 64;
-    private static final Set<PosixFilePermission> OWNER_ONLY =
-            PosixFilePermissions.fromString("rw-------");
+
     private static final Set<PosixFilePermission> OWNER_FOLDER =
             PosixFilePermissions.fromString("rwx------");
 
@@ -35,13 +30,14 @@ public final class PemFiles {
 
     static void createPrivateFolder(Path folder) throws IOException {
         if (!Files.isDirectory(folder)) {
-            Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(OWNER_FOLDER));
+            DurableFiles.createDirectories(
+                    folder, PosixFilePermissions.asFileAttribute(OWNER_FOLDER));
         }
     }
 
     static void write(Path file, X509Certificate certificate) throws IOException {
         try {
-            replace(file, pem("CERTIFICATE", certificate.getEncoded()));
+            DurableFiles.replace(file, pem("CERTIFICATE", certificate.getEncoded()));
         } catch (CertificateEncodingException e) {
             throw new IllegalStateException(e);
         }
@@ -53,38 +49,15 @@ public final class PemFiles {
 
     static void write(Path file, X509CRL revocations) throws IOException {
         try {
-            replace(file, pem("X509 CRL", revocations.getEncoded()));
+            DurableFiles.replace(file, pem("X509 CRL", revocations.getEncoded()));
         } catch (CRLException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    /** In one step for whoever reads it: running processes follow these files. */
-    private static void replace(Path file, String text) throws IOException {
-        Path draft = draftOf(file);
-        Files.writeString(draft, text);
-        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-    }
-
-    private static Path draftOf(Path file) {
-        return file.resolveSibling(file.getFileName() + ".new");
-    }
-
     /** Writes a text that only the owner may read, from the first byte on, in one step. */
     public static void writePrivate(Path file, String text) throws IOException {
-        Path draft = draftOf(file);
-        Files.deleteIfExists(draft);
-        try (SeekableByteChannel channel =
-                Files.newByteChannel(
-                        draft,
-                        Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                        PosixFilePermissions.asFileAttribute(OWNER_ONLY))) {
-            ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-        }
-        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.replace(file, text, DurableFiles.OWNER_ONLY);
     }
 
     static X509CRL readRevocations(Path file) throws IOException {

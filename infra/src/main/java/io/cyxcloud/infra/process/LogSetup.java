@@ -1,5 +1,7 @@
 package io.cyxcloud.infra.process;
 
+import io.cyxcloud.events.file.DurableFiles;
+import java.io.IOException;
 import java.nio.file.Path;
 
 /**
@@ -20,6 +22,16 @@ public final class LogSetup {
         if (System.getProperty(CONFIGURATION) == null) {
             System.setProperty(CONFIGURATION, configuration("file"));
             System.setProperty(FILE, file.toString());
+            createDirectory(file);
+        }
+    }
+
+    /** Logback would create it without a sync, and with it the data directory of `dev`. */
+    private static void createDirectory(Path file) {
+        try {
+            DurableFiles.createParents(file);
+        } catch (IOException e) {
+            // the role reports an unusable data directory, and logback an unusable log file
         }
     }
 

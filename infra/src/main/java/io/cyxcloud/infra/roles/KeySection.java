@@ -1,5 +1,6 @@
 package io.cyxcloud.infra.roles;
 
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.ingest.IngestException;
@@ -17,7 +18,7 @@ final class KeySection {
     /** Opens the key file, or makes it. */
     static KeyRing open(CyxConfig.Ingest config) throws IOException {
         Path keyFile = config.keyFile().toAbsolutePath();
-        Files.createDirectories(keyFile.getParent());
+        DurableFiles.createParents(keyFile);
         try {
             if (config.keyPassphrase().toString().isEmpty()) {
                 return FileKeyProvider.open(keyFile);

@@ -1,5 +1,6 @@
 package io.cyxcloud.infra.roles;
 
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeLocation;
@@ -121,7 +122,7 @@ final class NodeRole {
         long largest = 1;
         for (Path folder : folders) {
             try {
-                Path made = Files.createDirectories(folder.toAbsolutePath());
+                Path made = DurableFiles.createDirectories(folder.toAbsolutePath());
                 largest = Math.max(largest, Files.getFileStore(made).getTotalSpace());
             } catch (IOException e) {
                 if (folders.size() == 1) {

@@ -1,5 +1,6 @@
 package io.cyxcloud.infra.salvage;
 
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.salvage.core.FoundVersion;
 import io.cyxcloud.infra.transfer.Place;
@@ -7,7 +8,6 @@ import io.cyxcloud.infra.transfer.Place.Local;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.util.Collection;
 
@@ -21,7 +21,7 @@ public final class FolderTarget implements SalvageTarget {
      * @throws OperatorException when there is something in it
      */
     public FolderTarget(Path folder) throws IOException {
-        this.folder = Files.createDirectories(folder.toAbsolutePath());
+        this.folder = DurableFiles.createDirectories(folder.toAbsolutePath());
         try (var there = Files.list(folder)) {
             if (there.findAny().isPresent()) {
                 throw new OperatorException(folder + " is not empty");
@@ -32,7 +32,7 @@ public final class FolderTarget implements SalvageTarget {
     @Override
     public void begin(Collection<String> buckets) throws IOException {
         for (String bucket : buckets) {
-            Files.createDirectory(folder.resolve(bucket));
+            DurableFiles.createDirectories(folder.resolve(bucket));
         }
     }
 
@@ -42,12 +42,12 @@ public final class FolderTarget implements SalvageTarget {
         Place place = new Local(folder.resolve(version.origin().bucket())).below(key);
         if (place instanceof Local(Path target)) {
             if (key.endsWith("/") && version.sizeBytes() == 0) { // it stands for a folder
-                Files.createDirectories(target);
+                DurableFiles.createDirectories(target);
                 return;
             }
-            Files.createDirectories(target.getParent());
+            DurableFiles.createParents(target);
             Files.setLastModifiedTime(file, FileTime.fromMillis(version.atMs()));
-            Files.move(file, target, StandardCopyOption.REPLACE_EXISTING);
+            DurableFiles.move(file, target);
         }
     }
 

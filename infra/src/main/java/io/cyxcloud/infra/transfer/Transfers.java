@@ -1,5 +1,6 @@
 package io.cyxcloud.infra.transfer;
 
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.transfer.Place.Local;
 import io.cyxcloud.infra.transfer.Place.Remote;
@@ -8,7 +9,6 @@ import io.cyxcloud.infra.transfer.core.MirrorPlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
@@ -183,7 +183,7 @@ public final class Transfers implements AutoCloseable {
     private void download(Remote source, Path file, Item item, TransferListener listener)
             throws IOException {
         Path absolute = file.toAbsolutePath();
-        Files.createDirectories(absolute.getParent());
+        DurableFiles.createParents(absolute);
         Path part = absolute.resolveSibling("." + UUID.randomUUID() + ".part");
         try {
             var _ =
@@ -196,7 +196,7 @@ public final class Transfers implements AutoCloseable {
                                                                     .key(source.key())))
                                     .completionFuture());
             Files.setLastModifiedTime(part, FileTime.fromMillis(item.modifiedMs()));
-            Files.move(part, absolute, StandardCopyOption.REPLACE_EXISTING);
+            DurableFiles.move(part, absolute);
         } finally {
             Files.deleteIfExists(part);
         }

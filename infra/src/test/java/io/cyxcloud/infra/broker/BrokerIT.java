@@ -14,6 +14,8 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.infra.doctor.Diagnosis;
+import io.cyxcloud.infra.doctor.DurabilityCheck;
 import io.cyxcloud.infra.process.ChildProcess;
 import io.cyxcloud.infra.settlement.SettlementScenario;
 import io.cyxcloud.infra.usage.StatementsScenario;
@@ -89,6 +91,48 @@ class BrokerIT {
             awaitRecordSize(admin, small.value());
             assertThat(link.createTopics()).isEmpty();
             awaitRecordSize(admin, String.valueOf(Topics.RECORD_BYTES_MAX));
+        }
+    }
+
+    @Test
+    void doctorReportsWhetherEveryRecordIsSynced() throws Exception {
+        ConfigResource brokerOne = new ConfigResource(ConfigResource.Type.BROKER, "1");
+        try (Admin admin = Admin.create(BrokerLink.access(broker.kafka()).with(Map.of()))) {
+            assertThat(DurabilityCheck.run(admin).grade()).isEqualTo(Diagnosis.Grade.OK);
+
+            assertThat(diagnoseWith(admin, OBJECT_EVENTS, "flush.messages").advice())
+                    .endsWith("--topic cyx.object-events --add-config flush.messages=1");
+
+            Diagnosis unsynced = diagnoseWith(admin, brokerOne, "log.flush.interval.messages");
+            assertThat(unsynced.finding()).contains("__consumer_offsets, __transaction_state");
+            assertThat(unsynced.advice()).contains("log.flush.interval.messages=1 on broker 1");
+        }
+    }
+
+    /** The diagnosis while a flush interval is 1,000 records. Restores the setting. */
+    private static Diagnosis diagnoseWith(Admin admin, ConfigResource resource, String setting)
+            throws Exception {
+        ConfigEntry entry = new ConfigEntry(setting, "1000");
+        admin.incrementalAlterConfigs(
+                        Map.of(
+                                resource,
+                                List.of(new AlterConfigOp(entry, AlterConfigOp.OpType.SET))))
+                .all()
+                .get();
+        try {
+            return await().atMost(Duration.ofSeconds(15))
+                    .until(
+                            () -> DurabilityCheck.run(admin),
+                            found -> found.grade() == Diagnosis.Grade.PROBLEM);
+        } finally {
+            admin.incrementalAlterConfigs(
+                            Map.of(
+                                    resource,
+                                    List.of(new AlterConfigOp(entry, AlterConfigOp.OpType.DELETE))))
+                    .all()
+                    .get();
+            await().atMost(Duration.ofSeconds(15))
+                    .until(() -> DurabilityCheck.run(admin).grade() == Diagnosis.Grade.OK);
         }
     }
 

@@ -10,6 +10,7 @@ import io.cyxcloud.infra.doctor.Diagnosis.Grade;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -67,6 +68,23 @@ class ChecksTest {
                 .containsExactlyInAnyOrder(
                         tuple(Grade.PROBLEM, ALTER + "retention.ms=-1"),
                         tuple(Grade.WARNING, ALTER + "min.insync.replicas=2"));
+    }
+
+    @Test
+    void durabilityDependsOnEveryBrokersDefault() {
+        ConfigEntry syncs = new ConfigEntry("log.flush.interval.messages", "1");
+        ConfigEntry never = new ConfigEntry(syncs.name(), String.valueOf(Long.MAX_VALUE));
+        // a topic's inherited value is that of whichever broker describes it
+        var topics = Map.of("__transaction_state", new ConfigEntry("flush.messages", "1"));
+
+        assertThat(DurabilityCheck.judge(topics, Map.of("1", syncs, "2", syncs)).grade())
+                .isEqualTo(Grade.OK);
+        assertThat(DurabilityCheck.judge(topics, Map.of("1", never)).grade())
+                .isEqualTo(Grade.PROBLEM);
+        Diagnosis mixed = DurabilityCheck.judge(topics, Map.of("1", syncs, "2", never));
+        assertThat(mixed.grade()).isEqualTo(Grade.WARNING);
+        assertThat(mixed.finding()).contains("all brokers at once", "__transaction_state");
+        assertThat(mixed.advice()).contains("log.flush.interval.messages=1 on broker 2,");
     }
 
     @Test

@@ -163,6 +163,7 @@ class RoundTripIT {
         assertThat(said.toString())
                 .containsPattern("ok +brokers +1 answer")
                 .containsPattern("ok +topics +[0-9]+ are there")
+                .containsPattern("ok +durability")
                 .containsPattern("ok +clocks")
                 .containsPattern("ok +ports")
                 .containsPattern("ok +certificates");

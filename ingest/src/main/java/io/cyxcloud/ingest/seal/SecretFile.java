@@ -1,17 +1,12 @@
 package io.cyxcloud.ingest.seal;
 
+import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.ingest.IngestException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumSet;
 import java.util.Set;
 
@@ -33,52 +28,13 @@ final class SecretFile {
 
     /** Links a new file to its name; when another process was first, its file stays. */
     static void createOnce(Path file, String line) throws IOException {
-        Path temporary = writeBeside(file, line);
-        try {
-            Files.createLink(file, temporary);
-            forceNames(file);
-        } catch (FileAlreadyExistsException e) {
-            // the other one's is as good
-        } finally {
-            Files.deleteIfExists(temporary);
-        }
+        var _ =
+                DurableFiles.create(
+                        file, line.getBytes(StandardCharsets.US_ASCII), DurableFiles.OWNER_ONLY);
     }
 
     /** Puts a new file in the place of the old one, in one step. */
     static void replace(Path file, String line) throws IOException {
-        Path temporary = writeBeside(file, line);
-        try {
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-            forceNames(file);
-        } finally {
-            Files.deleteIfExists(temporary);
-        }
-    }
-
-    private static Path writeBeside(Path file, String line) throws IOException {
-        Path temporary =
-                Files.createTempFile(
-                        file.toAbsolutePath().getParent(),
-                        ".kek-",
-                        ".new",
-                        PosixFilePermissions.asFileAttribute(OWNER_ONLY));
-        try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-            ByteBuffer left = ByteBuffer.wrap(line.getBytes(StandardCharsets.US_ASCII));
-            while (left.hasRemaining()) {
-                channel.write(left);
-            }
-            channel.force(true);
-            return temporary;
-        } catch (IOException | RuntimeException e) {
-            Files.deleteIfExists(temporary);
-            throw e;
-        }
-    }
-
-    private static void forceNames(Path file) throws IOException {
-        Path directory = file.toAbsolutePath().getParent();
-        try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
-            names.force(true);
-        }
+        DurableFiles.replace(file, line, DurableFiles.OWNER_ONLY);
     }
 }

@@ -1,5 +1,6 @@
 package io.cyxcloud.shardstore.disk;
 
+import io.cyxcloud.events.file.DurableFiles;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -53,7 +54,7 @@ final class DiskSegmentFiles implements SegmentFiles {
      * @param direct whether to write around the page cache where that is possible
      */
     DiskSegmentFiles(Path folder, boolean direct) throws IOException {
-        Files.createDirectories(folder);
+        DurableFiles.createDirectories(folder);
         this.folder = folder;
         this.fileStore = Files.getFileStore(folder);
         this.direct = direct && DIRECT.isPresent() && takesDirectWrites(folder);
@@ -202,9 +203,7 @@ final class DiskSegmentFiles implements SegmentFiles {
     }
 
     private void forceNames() throws IOException {
-        try (FileChannel names = FileChannel.open(folder, StandardOpenOption.READ)) {
-            names.force(true);
-        }
+        DurableFiles.sync(folder);
     }
 
     @Override

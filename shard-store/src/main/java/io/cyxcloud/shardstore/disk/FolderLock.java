@@ -1,9 +1,9 @@
 package io.cyxcloud.shardstore.disk;
 
+import io.cyxcloud.events.file.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
@@ -20,7 +20,7 @@ final class FolderLock implements AutoCloseable {
     /** Makes the folder when needed; throws {@link StorageFolderException} when it is taken. */
     static FolderLock take(Path folder) {
         try {
-            Files.createDirectories(folder);
+            DurableFiles.createDirectories(folder);
             FileChannel channel =
                     FileChannel.open(
                             folder.resolve(FILE_NAME),
