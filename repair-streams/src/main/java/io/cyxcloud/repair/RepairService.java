@@ -95,7 +95,10 @@ public final class RepairService implements AutoCloseable {
         KafkaStreams streams =
                 new KafkaStreams(
                         RepairTopology.build(
-                                config.limits(), new RepairLoad(config.budget(), pace), map),
+                                config.limits(),
+                                new RepairLoad(config.budget(), pace),
+                                map,
+                                () -> log.partitionCount(Topics.CHUNK_EVENTS)),
                         kafka.prompt().with(streamsProperties(config)),
                         new StreamsClients());
         FaultPauses pauses = new FaultPauses("a stream thread of repair");

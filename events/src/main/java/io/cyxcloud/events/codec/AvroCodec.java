@@ -89,24 +89,60 @@ public final class AvroCodec<T> {
      * @throws UnreadableRecordException when the bytes are not a record of this type
      */
     public T decode(byte[] bytes) {
+        return decode(bytes, false);
+    }
+
+    /**
+     * Decodes bytes that may be arbitrary. Unlike {@link #decode}, it rejects trailing bytes and
+     * allocates no more than the input justifies.
+     *
+     * @throws UnreadableRecordException for any input that is not exactly one record of this type
+     */
+    T decodeExactly(byte[] bytes) {
+        try {
+            return decode(bytes, true);
+        } catch (UnreadableRecordException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            throw new UnreadableRecordException("the value is malformed: " + e, e);
+        }
+    }
+
+    private T decode(byte[] bytes, boolean exactly) {
         if (bytes.length < HEADER_BYTES || bytes[0] != MAGIC) {
             throw new UnreadableRecordException(
                     bytes.length + " bytes without the header of a record");
         }
         int id = ByteBuffer.wrap(bytes, 1, 4).getInt();
-        BinaryDecoder decoder =
-                DecoderFactory.get()
-                        .binaryDecoder(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES, null);
+        BinaryDecoder decoder = body(bytes);
         try {
             RecordMapping current = currentById.get(id);
-            return current != null
-                    ? type.cast(current.read(decoder))
-                    : fromAvro(readers.computeIfAbsent(id, this::reader).read(null, decoder));
+            if (exactly && current == null) {
+                AvroLengths.check(
+                        readers.computeIfAbsent(id, this::reader).getSchema(),
+                        body(bytes),
+                        bytes.length);
+            }
+            T value =
+                    current != null
+                            ? type.cast(current.read(decoder))
+                            : fromAvro(
+                                    readers.computeIfAbsent(id, this::reader).read(null, decoder));
+            if (exactly && !decoder.isEnd()) {
+                throw new UnreadableRecordException(
+                        "a record of schema id " + id + " has trailing bytes");
+            }
+            return value;
         } catch (IOException | IndexOutOfBoundsException | ArithmeticException e) {
             throw new UnreadableRecordException("a record of schema id " + id + " is cut short", e);
         } catch (org.apache.avro.AvroRuntimeException | UnsupportedOperationException e) {
             throw new UnreadableRecordException("a record of schema id " + id + " is damaged", e);
         }
+    }
+
+    private static BinaryDecoder body(byte[] bytes) {
+        return DecoderFactory.get()
+                .binaryDecoder(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES, null);
     }
 
     /** Of a type that is one record class. */

@@ -5,6 +5,7 @@ import io.apicurio.registry.serde.avro.AvroKafkaSerializer;
 import io.apicurio.registry.serde.avro.AvroSerdeConfig;
 import java.util.Map;
 import org.apache.avro.specific.SpecificRecordBase;
+import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serializer;
@@ -32,6 +33,15 @@ public final class EventSerde<T> implements Serde<T> {
             @SuppressWarnings("NullAway") // Kafka's tombstone
             public byte[] serialize(String topic, @Nullable T value) {
                 return value == null ? null : avro.serialize(topic, codec.toAvro(value));
+            }
+
+            @Override
+            public byte[] serialize(String topic, Headers headers, @Nullable T value) {
+                byte[] bytes = serialize(topic, value);
+                if (value != null) {
+                    RecordMarker.add(headers, topic, bytes);
+                }
+                return bytes;
             }
 
             @Override

@@ -7,4 +7,12 @@ public final class UnknownSchemaException extends UnreadableRecordException {
     public UnknownSchemaException(String message) {
         super(message);
     }
+
+    /** Creates the exception for a record of the log that newer software wrote. */
+    public static UnknownSchemaException at(
+            String topic, int partition, long offset, String reason) {
+        return new UnknownSchemaException(
+                "newer CyxCloud software wrote %s/%d/%d: upgrade this process (%s)"
+                        .formatted(topic, partition, offset, reason));
+    }
 }

@@ -1,6 +1,8 @@
 package io.cyxcloud.events.log;
 
-import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.Decoded;
+import io.cyxcloud.events.codec.RecordDecoder;
+import io.cyxcloud.events.codec.UnknownSchemaException;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.value.Bytes;
@@ -23,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads several topics from a time on, whole or the records of some keys, committed records only,
- * without a consumer group, and decodes only what is asked for. One connection, {@link #BYTES_MAX}
- * of memory. One thread runs {@link #run} or calls {@link #drain}; any thread may {@link #close}.
+ * without a consumer group, and skips foreign records. One connection, {@link #BYTES_MAX} of
+ * memory. One thread runs {@link #run} or calls {@link #drain}; any thread may {@link #close}.
  */
 public final class EventFeed implements AutoCloseable {
     /** What the brokers send at a time. */
@@ -34,20 +36,20 @@ public final class EventFeed implements AutoCloseable {
     private static final Duration POLL_MAX = Duration.ofMillis(500);
 
     private final Map<String, Topic<?>> topics = new HashMap<>();
-    private final Map<Topic<?>, AvroCodec<?>> codecs = new HashMap<>();
+    private final Map<Topic<?>, RecordDecoder<?>> decoders = new HashMap<>();
     private final KafkaConsumer<byte[], byte[]> consumer;
     private final @Nullable Set<Bytes> keys;
     private volatile boolean closed;
 
-    /** A record, undecoded. */
+    /** A record that CyxCloud wrote. */
     public static final class Entry {
         private final Topic<?> topic;
-        private final AvroCodec<?> codec;
+        private final Decoded<?> decoded;
         private final ConsumerRecord<byte[], byte[]> record;
 
-        private Entry(Topic<?> topic, AvroCodec<?> codec, ConsumerRecord<byte[], byte[]> record) {
+        private Entry(Topic<?> topic, Decoded<?> decoded, ConsumerRecord<byte[], byte[]> record) {
             this.topic = topic;
-            this.codec = codec;
+            this.decoded = decoded;
             this.record = record;
         }
 
@@ -65,12 +67,19 @@ public final class EventFeed implements AutoCloseable {
         }
 
         /**
-         * Decodes it, each time.
+         * Returns the command or event.
          *
-         * @throws io.cyxcloud.events.codec.UnreadableRecordException when it is not one of ours
+         * @throws UnknownSchemaException if newer software wrote the record
          */
         public Object value() {
-            return codec.decode(record.value());
+            return switch (decoded) {
+                case Decoded.Valid<?> valid -> valid.value();
+                case Decoded.Newer<?> newer ->
+                        throw UnknownSchemaException.at(
+                                topic.name(), record.partition(), record.offset(), newer.reason());
+                case Decoded.Foreign<?> _, Decoded.Padding<?> _ ->
+                        throw new IllegalStateException("a feed skips " + decoded);
+            };
         }
     }
 
@@ -97,7 +106,7 @@ public final class EventFeed implements AutoCloseable {
         this.keys = keys == null ? null : Set.copyOf(keys);
         for (Topic<?> topic : sinceMs.keySet()) {
             topics.put(topic.name(), topic);
-            codecs.put(topic, AvroCodec.ofEvents(topic.valueType()));
+            decoders.put(topic, RecordDecoder.lenient(topic, () -> partitionCount(topic)));
         }
         this.consumer =
                 kafka.reader(
@@ -134,6 +143,10 @@ public final class EventFeed implements AutoCloseable {
                 consumer.seek(partition, at.offset());
             }
         }
+    }
+
+    private int partitionCount(Topic<?> topic) {
+        return consumer.partitionsFor(topic.name()).size();
     }
 
     private IntStream partitions(int count) {
@@ -225,9 +238,12 @@ public final class EventFeed implements AutoCloseable {
     private void poll(Sink sink) {
         for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL_MAX)) {
             Topic<?> topic = topics.get(record.topic());
-            AvroCodec<?> codec = topic == null ? null : codecs.get(topic);
-            if (topic != null && codec != null && isWanted(record)) {
-                sink.accept(new Entry(topic, codec, record));
+            RecordDecoder<?> decoder = topic == null ? null : decoders.get(topic);
+            if (topic != null && decoder != null && isWanted(record)) {
+                Decoded<?> decoded = decoder.classify(record);
+                if (decoded instanceof Decoded.Valid || decoded instanceof Decoded.Newer) {
+                    sink.accept(new Entry(topic, decoded, record));
+                }
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.cyxcloud.events.log;
 
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
 import java.time.Duration;
@@ -112,8 +113,14 @@ public final class EventLog implements AutoCloseable {
             Topic<T> topic, int partition, byte[] key, T value) {
         CompletableFuture<LogPosition> done = new CompletableFuture<>();
         try {
+            byte[] bytes = codec(topic).encode(value);
             var record =
-                    new ProducerRecord<>(topic.name(), partition, key, codec(topic).encode(value));
+                    new ProducerRecord<>(
+                            topic.name(),
+                            partition,
+                            key,
+                            bytes,
+                            RecordMarker.of(topic.name(), bytes));
             var _ =
                     producer.send(
                             record,

@@ -1,6 +1,8 @@
 package io.cyxcloud.events.log;
 
-import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.Decoded;
+import io.cyxcloud.events.codec.RecordDecoder;
+import io.cyxcloud.events.codec.UnknownSchemaException;
 import io.cyxcloud.events.topic.Topic;
 import java.time.Duration;
 import java.util.List;
@@ -24,18 +26,21 @@ public final class EventTail<T> implements AutoCloseable {
     /** Takes one record; called by the thread that runs the tail, in order within a partition. */
     public interface Sink<T> {
         void accept(LogPosition position, long timestampMs, T value);
+
+        /** Called instead of {@link #accept} for a foreign record. The default skips it. */
+        default void quarantined(LogPosition position, long timestampMs, String reason) {}
     }
 
     private static final Duration POLL_MAX = Duration.ofMillis(500);
 
     private final Topic<T> topic;
-    private final AvroCodec<T> codec;
+    private final RecordDecoder<T> decoder;
     private final KafkaConsumer<byte[], byte[]> consumer;
     private volatile boolean closed;
 
     public EventTail(KafkaAccess kafka, Topic<T> topic, From from) {
         this.topic = topic;
-        this.codec = AvroCodec.ofEvents(topic.valueType());
+
         this.consumer =
                 kafka.prompt()
                         .reader(
@@ -44,6 +49,7 @@ public final class EventTail<T> implements AutoCloseable {
                                         from == From.NOW ? "latest" : "earliest",
                                         "fetch.max.wait.ms",
                                         500));
+        this.decoder = RecordDecoder.lenient(topic, () -> consumer.assignment().size());
         try {
             begin(from);
         } catch (RuntimeException e) {
@@ -110,10 +116,17 @@ public final class EventTail<T> implements AutoCloseable {
 
     private void poll(Sink<T> sink) {
         for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL_MAX)) {
-            sink.accept(
-                    new LogPosition(record.partition(), record.offset()),
-                    record.timestamp(),
-                    codec.decode(record.value()));
+            LogPosition position = new LogPosition(record.partition(), record.offset());
+            switch (decoder.classify(record)) {
+                case Decoded.Valid<T> valid ->
+                        sink.accept(position, record.timestamp(), valid.value());
+                case Decoded.Foreign<T> foreign ->
+                        sink.quarantined(position, record.timestamp(), foreign.reason());
+                case Decoded.Padding<T> _ -> {}
+                case Decoded.Newer<T> newer ->
+                        throw UnknownSchemaException.at(
+                                topic.name(), record.partition(), record.offset(), newer.reason());
+            }
         }
     }
 

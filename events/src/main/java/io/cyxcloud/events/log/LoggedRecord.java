@@ -1,7 +1,11 @@
 package io.cyxcloud.events.log;
 
+import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.value.Bytes;
 import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +23,21 @@ public record LoggedRecord(
         List<LoggedHeader> headers) {
     public LoggedRecord {
         headers = List.copyOf(headers);
+    }
+
+    /**
+     * Decodes the value; empty if the record is foreign or padding.
+     *
+     * @throws io.cyxcloud.events.codec.UnknownSchemaException if newer software wrote the record
+     */
+    public <T> Optional<T> read(RecordDecoder<T> decoder) {
+        Headers kafkaHeaders = new RecordHeaders();
+        headers.forEach(header -> kafkaHeaders.add(header.name(), array(header.value())));
+        return decoder.read(partition, offset, array(key), array(value), kafkaHeaders);
+    }
+
+    private static byte @Nullable [] array(@Nullable Bytes content) {
+        return content == null ? null : content.toArray();
     }
 
     /** About the bytes that it takes. */

@@ -12,14 +12,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.apache.avro.AvroRuntimeException;
 import org.apache.avro.Schema;
 import org.apache.kafka.common.KafkaException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The schemas in the log itself: newer software puts its own there before it is used, so that what
  * runs beside it can read what it writes. Thread-safe.
  */
 public final class LoggedSchemas implements SchemaSource {
+    private static final Logger LOG = LoggerFactory.getLogger(LoggedSchemas.class);
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
     private static final int ANSWER_MS_MAX = 5_000;
 
@@ -81,8 +85,15 @@ public final class LoggedSchemas implements SchemaSource {
                     new EventTail<>(kafka, Topics.SCHEMAS, EventTail.From.BEGINNING);
             try {
                 tail.drain((_, _, added) -> {
-                    Schema schema = new Schema.Parser().parse(added.schema());
-                    known.put(SchemaBundle.idOf(schema), schema);
+                    try {
+                        Schema schema = new Schema.Parser().parse(added.schema());
+                        known.put(SchemaBundle.idOf(schema), schema);
+                    } catch (AvroRuntimeException e) {
+                        LOG.warn(
+                                "skipped an invalid schema in {}: {}",
+                                Topics.SCHEMAS,
+                                e.toString());
+                    }
                 });
             } finally {
                 tail.closeIdle();

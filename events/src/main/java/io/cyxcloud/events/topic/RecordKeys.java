@@ -1,5 +1,11 @@
 package io.cyxcloud.events.topic;
 
+import io.cyxcloud.events.chunk.ChunkEvent;
+import io.cyxcloud.events.chunk.PlacementEvent;
+import io.cyxcloud.events.chunk.ShardEvent;
+import io.cyxcloud.events.chunk.StreamEvent;
+import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.repair.RepairEvent;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.StreamId;
 import java.nio.ByteBuffer;
@@ -8,6 +14,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Record keys, and the partition a key belongs to. Writers name the partition themselves, so that
@@ -38,6 +45,22 @@ public final class RecordKeys {
 
     public static byte[] ofText(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /**
+     * Returns the key of the object or stream that a command or event concerns, or null if the
+     * record is valid on any partition.
+     */
+    public static byte @Nullable [] ofSubject(Object record) {
+        return switch (record) {
+            case ObjectCommand.ForKey command -> ofObject(command.bucket(), command.key());
+            case PlacementEvent event -> ofStream(event.chunk().stream());
+            case ShardEvent event -> ofStream(event.shard().chunk().stream());
+            case StreamEvent.OfStream event -> ofStream(event.stream());
+            case ChunkEvent event -> ofStream(event.chunk().stream());
+            case RepairEvent event -> ofStream(event.shard().chunk().stream());
+            default -> null;
+        };
     }
 
     /** The partition of a record key: its last 4 bytes, unsigned, modulo the count. */

@@ -237,6 +237,25 @@ public final class Topics {
         return topic.equals(OBJECT_COMMANDS);
     }
 
+    private static final Set<String> OWNING_STATE =
+            Stream.of(
+                            OBJECT_COMMANDS,
+                            PLACEMENTS,
+                            SHARD_EVENTS,
+                            STREAM_EVENTS,
+                            CHUNK_EVENTS,
+                            REPAIR_EVENTS)
+                    .map(Topic::name)
+                    .collect(Collectors.toUnmodifiableSet());
+
+    /**
+     * Returns whether each partition of the topic is folded into state of its own, so that a record
+     * must be on the partition of its {@link RecordKeys#ofSubject subject}.
+     */
+    public static boolean ownsState(Topic<?> topic) {
+        return OWNING_STATE.contains(topic.name());
+    }
+
     private static final Set<String> POSITIONED =
             Stream.of(BUCKET_COMMANDS, OBJECT_COMMANDS, IDENTITY_COMMANDS, PLACEMENTS)
                     .map(Topic::name)

@@ -1,5 +1,6 @@
 package io.cyxcloud.infra.archive;
 
+import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.log.LoggedHeader;
 import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.topic.Topic;
@@ -118,8 +119,9 @@ public final class LogImport {
 
     private void append(LoggedRecord record, KafkaProducer<byte[], byte[]> producer) {
         TopicPartition partition = new TopicPartition(record.topic(), record.partition());
+        long timestampMs = Math.max(0, record.timestampMs()); // a producer rejects negative ones
         if (Topics.isPositioned(record.topic())) {
-            fill(partition, record.offset(), record.timestampMs(), producer);
+            fill(partition, record.offset(), timestampMs, producer);
         }
         RecordHeaders headers = new RecordHeaders();
         for (LoggedHeader header : record.headers()) {
@@ -129,7 +131,7 @@ public final class LogImport {
                 new ProducerRecord<>(
                         record.topic(),
                         record.partition(),
-                        record.timestampMs(),
+                        timestampMs,
                         array(record.key()),
                         array(record.value()),
                         headers),
@@ -159,7 +161,8 @@ public final class LogImport {
                             partition.partition(),
                             timestampMs,
                             new byte[0],
-                            new byte[0]),
+                            new byte[0],
+                            RecordMarker.of(partition.topic(), new byte[0])),
                     producer);
         }
     }

@@ -102,7 +102,7 @@ public final class EventsCommand implements Callable<Integer> {
     private <T> void drain(KafkaAccess access, Topic<T> topic, EventTail.From begin) {
         EventTail<T> tail = new EventTail<>(access, topic, begin);
         try {
-            tail.drain((position, at, value) -> print(topic, position, at, value));
+            tail.drain(printer(topic, () -> {}));
         } finally {
             tail.closeIdle();
         }
@@ -135,13 +135,34 @@ public final class EventsCommand implements Callable<Integer> {
 
     private <T> void run(KafkaAccess access, Topic<T> topic, EventTail.From begin) {
         EventTail<T> tail = new EventTail<>(access, topic, begin);
-        tail.run((position, at, value) -> {
-            print(topic, position, at, value);
-            out.flush();
-            if (out.checkError()) {
-                tail.close();
+        tail.run(
+                printer(
+                        topic,
+                        () -> {
+                            out.flush();
+                            if (out.checkError()) {
+                                tail.close();
+                            }
+                        }));
+    }
+
+    /** The line that stands for a foreign record. */
+    record Quarantined(String reason) {}
+
+    private <T> EventTail.Sink<T> printer(Topic<T> topic, Runnable afterLine) {
+        return new EventTail.Sink<>() {
+            @Override
+            public void accept(LogPosition position, long timestampMs, T value) {
+                print(topic, position, timestampMs, value);
+                afterLine.run();
             }
-        });
+
+            @Override
+            public void quarantined(LogPosition position, long timestampMs, String reason) {
+                print(topic, position, timestampMs, new Quarantined(reason));
+                afterLine.run();
+            }
+        };
     }
 
     private void print(Topic<?> topic, LogPosition position, long at, Object value) {

@@ -1,6 +1,6 @@
 package io.cyxcloud.infra.console;
 
-import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogPosition;
@@ -78,13 +78,13 @@ public final class PastEvents {
 
     /** One call's consumer. */
     private static final class Reading<T> implements AutoCloseable {
-        private final AvroCodec<T> codec;
+        private final RecordDecoder<T> decoder;
         private final KafkaConsumer<byte[], byte[]> consumer;
         private final List<TopicPartition> partitions;
         private final long untilNs = System.nanoTime() + READ_MAX.toNanos();
 
         Reading(KafkaAccess kafka, Topic<T> topic) {
-            this.codec = AvroCodec.ofEvents(topic.valueType());
+
             this.consumer = kafka.reader(Map.of("fetch.max.wait.ms", (int) POLL_MAX.toMillis()));
             try {
                 this.partitions =
@@ -96,6 +96,7 @@ public final class PastEvents {
                 KafkaAccess.letGo(consumer);
                 throw e;
             }
+            this.decoder = RecordDecoder.lenient(topic, partitions::size);
         }
 
         Map<TopicPartition, Long> begins() {
@@ -130,10 +131,10 @@ public final class PastEvents {
                     TopicPartition partition =
                             new TopicPartition(record.topic(), record.partition());
                     if (record.offset() < ends.getOrDefault(partition, 0L)) {
-                        sink.accept(
-                                new LogPosition(record.partition(), record.offset()),
-                                record.timestamp(),
-                                codec.decode(record.value()));
+                        LogPosition position = new LogPosition(record.partition(), record.offset());
+                        decoder.read(record)
+                                .ifPresent(
+                                        value -> sink.accept(position, record.timestamp(), value));
                     }
                 }
             }

@@ -1,7 +1,7 @@
 package io.cyxcloud.infra.salvage;
 
 import io.cyxcloud.events.bucket.BucketEvent;
-import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectEvent;
@@ -26,8 +26,10 @@ import java.util.List;
  * thread-safe.
  */
 final class LoggedObjects implements AutoCloseable {
-    private static final AvroCodec<BucketEvent> BUCKETS = AvroCodec.ofEvents(BucketEvent.class);
-    private static final AvroCodec<ObjectEvent> OBJECTS = AvroCodec.ofEvents(ObjectEvent.class);
+    private static final RecordDecoder<BucketEvent> BUCKETS =
+            RecordDecoder.lenient(Topics.BUCKET_EVENTS);
+    private static final RecordDecoder<ObjectEvent> OBJECTS =
+            RecordDecoder.lenient(Topics.OBJECT_EVENTS);
 
     private final SmallObjects objects = new SmallObjects();
     private final Path folder;
@@ -68,14 +70,10 @@ final class LoggedObjects implements AutoCloseable {
     }
 
     private void fold(LoggedRecord record) {
-        Bytes value = record.value();
-        if (value == null) {
-            return;
-        }
         if (record.topic().equals(Topics.BUCKET_EVENTS.name())) {
-            objects.apply(BUCKETS.decode(value.toArray()));
+            record.read(BUCKETS).ifPresent(objects::apply);
         } else if (record.topic().equals(Topics.OBJECT_EVENTS.name())) {
-            objects.apply(apart(OBJECTS.decode(value.toArray())));
+            record.read(OBJECTS).map(this::apart).ifPresent(objects::apply);
         }
     }
 

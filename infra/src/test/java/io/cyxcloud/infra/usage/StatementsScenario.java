@@ -6,7 +6,9 @@ import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.usage.AccountKind;
@@ -24,6 +26,7 @@ import io.cyxcloud.infra.usage.core.ClosedDays;
 import io.cyxcloud.infra.usage.core.Statement;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
@@ -108,6 +111,16 @@ public final class StatementsScenario {
             throws Exception {
         long atMs = FIRST.beginMs() + hour * HOUR_MS;
         byte[] value = AvroCodec.ofEvents(topic.valueType()).encode(event);
-        log.send(new ProducerRecord<>(topic.name(), 0, atMs, new byte[0], value)).get();
+        byte[] key = Objects.requireNonNullElse(RecordKeys.ofSubject(event), new byte[0]);
+        int partition = RecordKeys.partition(key, log.partitionsFor(topic.name()).size());
+        log.send(
+                        new ProducerRecord<>(
+                                topic.name(),
+                                partition,
+                                atMs,
+                                key,
+                                value,
+                                RecordMarker.of(topic.name(), value)))
+                .get();
     }
 }

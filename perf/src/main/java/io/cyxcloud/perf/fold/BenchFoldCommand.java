@@ -1,6 +1,7 @@
 package io.cyxcloud.perf.fold;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.infra.process.FolderTree;
@@ -20,7 +21,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -148,7 +148,7 @@ public final class BenchFoldCommand implements Callable<Integer> {
                 value.length,
                 new byte[0],
                 value,
-                new RecordHeaders(),
+                RecordMarker.of(Topics.OBJECT_COMMANDS.name(), value),
                 Optional.empty());
     }
 }

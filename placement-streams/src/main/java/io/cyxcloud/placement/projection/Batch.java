@@ -1,6 +1,6 @@
 package io.cyxcloud.placement.projection;
 
-import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.codec.UnreadableRecordException;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.placement.projection.Positions.Step;
@@ -12,6 +12,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.ToIntFunction;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
@@ -23,21 +24,26 @@ import org.apache.kafka.common.TopicPartition;
 record Batch(Changes changes, Map<TopicPartition, Step> steps) {
     /** Decodes records and folds them into changes. For one thread. */
     static final class Folder {
-        private record Decoded(Source<?> source, AvroCodec<?> codec) {}
+        private record Decoded(Source<?> source, RecordDecoder<?> decoder) {}
 
         private final Map<String, Decoded> sources = new HashMap<>();
 
-        Folder() {
+        Folder(ToIntFunction<Topic<?>> partitionCounts) {
             for (Source<?> source : Sources.ALL) {
                 Topic<?> topic = source.topic();
-                sources.put(topic.name(), new Decoded(source, AvroCodec.strict(topic.valueType())));
+                sources.put(
+                        topic.name(),
+                        new Decoded(
+                                source,
+                                RecordDecoder.strict(
+                                        topic, () -> partitionCounts.applyAsInt(topic))));
             }
         }
 
         /**
          * Folds.
          *
-         * @throws ProjectionException when a record cannot be read
+         * @throws ProjectionException at a record of newer software; foreign records are skipped
          */
         Changes fold(Iterable<ConsumerRecord<byte[], byte[]>> records) {
             Changes changes = new Changes();
@@ -48,7 +54,9 @@ record Batch(Changes changes, Map<TopicPartition, Step> steps) {
                 }
                 RecordAt at = new RecordAt(record.partition(), record.offset(), record.timestamp());
                 try {
-                    topic.source.write(topic.codec.decode(record.value()), at, changes);
+                    topic.decoder
+                            .read(record)
+                            .ifPresent(event -> topic.source.write(event, at, changes));
                 } catch (UnreadableRecordException e) {
                     throw new ProjectionException(
                             "%s, partition %d, offset %d: %s. Nothing behind it is in the tables; a newer cyxcloud may read it"

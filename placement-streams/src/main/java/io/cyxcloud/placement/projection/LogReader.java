@@ -42,7 +42,7 @@ final class LogReader implements AutoCloseable {
 
     private final KafkaAccess kafka;
     private final KafkaConsumer<byte[], byte[]> consumer;
-    private final Batch.Folder folder = new Batch.Folder();
+    private final Batch.Folder folder;
     private final Map<TopicPartition, Long> next = new HashMap<>();
 
     /** When it began. */
@@ -59,6 +59,7 @@ final class LogReader implements AutoCloseable {
                                 BATCH_RECORDS_MAX,
                                 "fetch.max.bytes",
                                 FETCH_BYTES_MAX));
+        this.folder = new Batch.Folder(topic -> consumer.partitionsFor(topic.name()).size());
     }
 
     /** Every partition that is projected, from its beginning. */

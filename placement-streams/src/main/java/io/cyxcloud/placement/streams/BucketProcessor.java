@@ -3,6 +3,7 @@ package io.cyxcloud.placement.streams;
 import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.bucket.BucketEvent;
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.query.BucketReply;
 import io.cyxcloud.events.query.BucketReply.BucketRejected;
 import io.cyxcloud.events.query.Rejection;
@@ -19,7 +20,8 @@ import org.apache.kafka.streams.state.KeyValueStore;
 
 /** Bucket commands: load, decide, fold, store, forward, publish. */
 final class BucketProcessor implements Processor<byte[], byte[], OutKey, byte[]> {
-    private static final AvroCodec<BucketCommand> COMMAND = AvroCodec.strict(BucketCommand.class);
+    private static final RecordDecoder<BucketCommand> COMMAND =
+            RecordDecoder.strict(Topics.BUCKET_COMMANDS);
     private static final AvroCodec<BucketEvent> EVENT = AvroCodec.strict(BucketEvent.class);
 
     private final ServedPartitions served;

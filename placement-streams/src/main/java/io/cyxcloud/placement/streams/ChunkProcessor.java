@@ -54,10 +54,7 @@ import org.slf4j.LoggerFactory;
 final class ChunkProcessor
         implements Processor<byte[], byte[], OutKey, byte[]>, GarbageSweep.Outlet, DownNodes.Eye {
     private static final Logger LOG = LoggerFactory.getLogger(ChunkProcessor.class);
-    private static final AvroCodec<PlacementEvent> PLACEMENT =
-            AvroCodec.strict(PlacementEvent.class);
     private static final AvroCodec<ShardEvent> SHARD = AvroCodec.strict(ShardEvent.class);
-    private static final AvroCodec<StreamEvent> STREAM = AvroCodec.strict(StreamEvent.class);
     private static final AvroCodec<ChunkEvent> EVENT = AvroCodec.strict(ChunkEvent.class);
     private static final AvroCodec<MembershipCommand> HOLDINGS =
             AvroCodec.strict(MembershipCommand.class);
@@ -78,6 +75,7 @@ final class ChunkProcessor
 
     private final ServedPartitions served;
     private final GarbageLimits limits;
+    private final ChunkInputs inputs;
     private final int walkedChunksPerStepMax;
     private final long[] applied = new long[SOURCES.size()];
     private ProcessorContext<OutKey, byte[]> context;
@@ -90,14 +88,15 @@ final class ChunkProcessor
     private Chore sweeping;
     private Chore walking;
 
-    ChunkProcessor(ServedPartitions served, GarbageLimits limits) {
+    ChunkProcessor(ServedPartitions served, FoldLimits limits) {
         this(served, limits, WALKED_CHUNKS_PER_STEP_MAX);
     }
 
     @SuppressWarnings("NullAway.Init") // init() comes before process()
-    ChunkProcessor(ServedPartitions served, GarbageLimits limits, int walkedChunksPerStepMax) {
+    ChunkProcessor(ServedPartitions served, FoldLimits limits, int walkedChunksPerStepMax) {
         this.served = served;
-        this.limits = limits;
+        this.limits = limits.garbage();
+        this.inputs = ChunkInputs.of(limits.chunkPartitionCount());
         this.walkedChunksPerStepMax = walkedChunksPerStepMax;
     }
 
@@ -160,9 +159,11 @@ final class ChunkProcessor
 
     private void fold(int source, Record<byte[], byte[]> record, RecordMetadata at) {
         switch (source) {
-            case 0 -> Input.decode(PLACEMENT, record, at).ifPresent(e -> fold(e, record, at));
-            case 1 -> Input.decode(SHARD, record, at).ifPresent(e -> fold(e, record, at));
-            default -> Input.decode(STREAM, record, at).ifPresent(this::fold);
+            case 0 ->
+                    Input.decode(inputs.placements(), record, at)
+                            .ifPresent(e -> fold(e, record, at));
+            case 1 -> Input.decode(inputs.shards(), record, at).ifPresent(e -> fold(e, record, at));
+            default -> Input.decode(inputs.streams(), record, at).ifPresent(this::fold);
         }
         applied[source] = at.offset();
         rows.putPosition(source, at.offset());

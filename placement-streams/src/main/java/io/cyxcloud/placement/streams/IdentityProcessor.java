@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.streams;
 
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.identity.IdentityCommand;
 import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.query.IdentityRejection;
@@ -20,8 +21,8 @@ import org.apache.kafka.streams.state.KeyValueStore;
 
 /** Identity commands: load, decide, fold, store, forward, publish. */
 final class IdentityProcessor implements Processor<byte[], byte[], OutKey, byte[]> {
-    private static final AvroCodec<IdentityCommand> COMMAND =
-            AvroCodec.strict(IdentityCommand.class);
+    private static final RecordDecoder<IdentityCommand> COMMAND =
+            RecordDecoder.strict(Topics.IDENTITY_COMMANDS);
     private static final AvroCodec<IdentityEvent> EVENT = AvroCodec.strict(IdentityEvent.class);
 
     private final ServedPartitions served;

@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.streams;
 
-import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.Decoded;
+import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
@@ -9,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
@@ -22,7 +24,7 @@ public final class KafkaLastTold implements LastTold {
     /** Offsets looked at first; behind the last record there are marks of transactions. */
     private static final long LOOKED_BACK = 64;
 
-    private static final AvroCodec<ClusterMap> MAP = AvroCodec.strict(ClusterMap.class);
+    private static final RecordDecoder<ClusterMap> MAP = RecordDecoder.strict(Topics.CLUSTER_MAP);
 
     private final KafkaAccess kafka;
 
@@ -32,19 +34,30 @@ public final class KafkaLastTold implements LastTold {
 
     @Override
     public ClusterMap clusterMap() {
-        return last(new TopicPartition(Topics.CLUSTER_MAP.name(), 0))
-                .map(record -> MAP.decode(record.value()))
+        return last(new TopicPartition(Topics.CLUSTER_MAP.name(), 0), record -> isOurs(MAP, record))
+                .flatMap(MAP::read)
                 .orElse(ClusterMap.EMPTY);
     }
 
     @Override
     public long source(Topic<?> events, int partition) {
-        return last(new TopicPartition(events.name(), partition))
+        RecordDecoder<?> decoder = RecordDecoder.strict(events);
+        return last(
+                        new TopicPartition(events.name(), partition),
+                        record ->
+                                OutKey.sourceOffset(record.headers()) >= 0
+                                        && isOurs(decoder, record))
                 .map(record -> OutKey.sourceOffset(record.headers()))
                 .orElse(-1L);
     }
 
-    private Optional<ConsumerRecord<byte[], byte[]>> last(TopicPartition partition) {
+    private static boolean isOurs(RecordDecoder<?> decoder, ConsumerRecord<byte[], byte[]> record) {
+        Decoded<?> decoded = decoder.classify(record);
+        return decoded instanceof Decoded.Valid || decoded instanceof Decoded.Newer;
+    }
+
+    private Optional<ConsumerRecord<byte[], byte[]>> last(
+            TopicPartition partition, Predicate<ConsumerRecord<byte[], byte[]>> wanted) {
         try (KafkaConsumer<byte[], byte[]> consumer = consumer()) {
             consumer.assign(List.of(partition));
             long end = consumer.endOffsets(List.of(partition)).getOrDefault(partition, 0L);
@@ -53,7 +66,7 @@ public final class KafkaLastTold implements LastTold {
             while (true) {
                 long from = Math.max(begin, end - back);
                 Optional<ConsumerRecord<byte[], byte[]>> found =
-                        last(consumer, partition, from, end);
+                        last(consumer, partition, from, end, wanted);
                 if (found.isPresent() || from == begin) {
                     return found;
                 }
@@ -63,12 +76,18 @@ public final class KafkaLastTold implements LastTold {
     }
 
     private static Optional<ConsumerRecord<byte[], byte[]>> last(
-            KafkaConsumer<byte[], byte[]> consumer, TopicPartition partition, long from, long end) {
+            KafkaConsumer<byte[], byte[]> consumer,
+            TopicPartition partition,
+            long from,
+            long end,
+            Predicate<ConsumerRecord<byte[], byte[]>> wanted) {
         Optional<ConsumerRecord<byte[], byte[]>> last = Optional.empty();
         consumer.seek(partition, from);
         while (consumer.position(partition) < end) {
             for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL_MAX)) {
-                last = Optional.of(record);
+                if (wanted.test(record)) {
+                    last = Optional.of(record);
+                }
             }
         }
         return last;

@@ -3,6 +3,7 @@ package io.cyxcloud.placement.streams;
 import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.chunk.StreamEvent.NodesDown;
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.node.MembershipCommand;
 import io.cyxcloud.events.node.MembershipCommand.NoteHoldings;
@@ -43,9 +44,10 @@ import org.slf4j.LoggerFactory;
 final class MembershipProcessor implements Processor<byte[], byte[], OutKey, byte[]> {
     static final Duration TICK = Duration.ofMillis(250);
     private static final Logger LOG = LoggerFactory.getLogger(MembershipProcessor.class);
-    private static final AvroCodec<Heartbeat> HEARTBEAT = AvroCodec.ofEvents(Heartbeat.class);
-    private static final AvroCodec<MembershipCommand> COMMAND =
-            AvroCodec.strict(MembershipCommand.class);
+    private static final RecordDecoder<Heartbeat> HEARTBEAT =
+            RecordDecoder.lenient(Topics.HEARTBEATS);
+    private static final RecordDecoder<MembershipCommand> COMMAND =
+            RecordDecoder.strict(Topics.MEMBERSHIP_COMMANDS);
     private static final AvroCodec<OrdersRow> ORDERS = AvroCodec.strict(OrdersRow.class);
     private static final AvroCodec<NodeEvent> EVENT = AvroCodec.strict(NodeEvent.class);
     private static final AvroCodec<ClusterMap> MAP = AvroCodec.strict(ClusterMap.class);

@@ -3,6 +3,7 @@ package io.cyxcloud.placement.streams;
 import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.chunk.StreamEvent.ObjectsFolded;
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.notification.ObjectNotification;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
@@ -37,7 +38,6 @@ import org.apache.kafka.streams.state.KeyValueStore;
  * log's: the latest at which the log took one of its commands.
  */
 final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]> {
-    private static final AvroCodec<ObjectCommand> COMMAND = AvroCodec.strict(ObjectCommand.class);
     private static final AvroCodec<ObjectEvent> EVENT = AvroCodec.strict(ObjectEvent.class);
 
     private static final AvroCodec<StreamEvent> STREAM = AvroCodec.strict(StreamEvent.class);
@@ -47,6 +47,7 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
     private final ServedPartitions served;
     private final FoldLimits limits;
     private final boolean derives;
+    private final RecordDecoder<ObjectCommand> commands;
     private ProcessorContext<OutKey, byte[]> context;
     private Rows rows;
     private ObjectTables tables;
@@ -71,6 +72,7 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
         this.served = served;
         this.limits = limits;
         this.derives = derives;
+        this.commands = RecordDecoder.strict(Topics.OBJECT_COMMANDS, limits::objectPartitionCount);
     }
 
     @Override
@@ -98,9 +100,11 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
             return;
         }
         quietSinceMs = context.currentSystemTimeMs();
-        timeMs = Math.max(timeMs, record.timestamp()); // brokers' clocks may differ
         boolean tells = derives && !told.has(at.offset());
-        Optional<ObjectCommand> command = Input.decode(COMMAND, record, at);
+        Optional<ObjectCommand> command = Input.decode(commands, record, at);
+        if (command.isPresent()) {
+            timeMs = Math.max(timeMs, record.timestamp()); // brokers' clocks may differ
+        }
         ObjectReply reply =
                 command.isPresent() ? apply(command.get(), record, at, tells) : passOver(at);
         view.open().publish(at.offset(), derives ? reply : null); // nobody asks a replay

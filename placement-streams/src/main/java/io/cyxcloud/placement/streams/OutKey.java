@@ -62,11 +62,12 @@ record OutKey(int partition, byte[] key) {
     /** The offset of what an event was derived from; -1 when it does not say. */
     static long sourceOffset(Headers headers) {
         Header id = headers.lastHeader(EVENT_ID_HEADER);
-        if (id == null) {
+        if (id == null || id.value() == null) {
             return -1;
         }
         String[] parts = new String(id.value(), StandardCharsets.UTF_8).split("/", -1);
-        return parts.length == SOURCE_PARTS ? Long.parseLong(parts[2]) : -1;
+        boolean wellFormed = parts.length == SOURCE_PARTS && parts[2].matches("[0-9]{1,18}");
+        return wellFormed ? Long.parseLong(parts[2]) : -1;
     }
 
     /** What a command's events are told as: to the command's partition, each with its id. */

@@ -1,12 +1,15 @@
 package io.cyxcloud.placement.streams;
 
+import io.cyxcloud.events.codec.RecordMarker;
+import io.cyxcloud.events.log.InputTimestamps;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
+import org.apache.kafka.streams.AutoOffsetReset;
 import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.processor.api.ProcessorSupplier;
 import org.apache.kafka.streams.state.KeyValueStore;
@@ -45,6 +48,10 @@ public final class PlacementTopology {
     static final String CLUSTER_MAP_SINK = "cluster-map";
     static final String NODES_DOWN_SINK = "nodes-down";
 
+    /** The topics that are the only input of their task. */
+    private static final Set<Topic<?>> ONLY_INPUTS =
+            Set.of(Topics.BUCKET_COMMANDS, Topics.OBJECT_COMMANDS, Topics.IDENTITY_COMMANDS);
+
     private PlacementTopology() {}
 
     public static Topology build(ServedPartitions served, FoldLimits limits) {
@@ -77,7 +84,7 @@ public final class PlacementTopology {
         process(
                 topology,
                 "chunk-processor",
-                () -> new ChunkProcessor(served, limits.garbage()),
+                () -> new ChunkProcessor(served, limits),
                 new CoalescingStore.Builder(store(CHUNK_STORE)),
                 "placements",
                 "shard-events",
@@ -113,7 +120,14 @@ public final class PlacementTopology {
 
     private static void source(Topology topology, String name, Topic<?> topic) {
         topology.addSource(
-                name, new ByteArrayDeserializer(), new ByteArrayDeserializer(), topic.name());
+                (AutoOffsetReset) null,
+                name,
+                ONLY_INPUTS.contains(topic)
+                        ? InputTimestamps.AS_WRITTEN
+                        : InputTimestamps.NOT_IN_FUTURE,
+                new ByteArrayDeserializer(),
+                new ByteArrayDeserializer(),
+                topic.name());
     }
 
     private static void process(
@@ -138,7 +152,7 @@ public final class PlacementTopology {
                 name,
                 topic.name(),
                 OutKey.SERIALIZER,
-                new ByteArraySerializer(),
+                RecordMarker.SERIALIZER,
                 OutKey.PARTITIONER,
                 parent);
     }

@@ -90,7 +90,7 @@ final class ReplayContext<F, G> implements ProcessorContext<F, G> {
 
     @Override
     public long currentSystemTimeMs() {
-        return record == null ? 0 : record.timestamp();
+        return record == null ? 0 : Math.max(0, record.timestamp());
     }
 
     @Override

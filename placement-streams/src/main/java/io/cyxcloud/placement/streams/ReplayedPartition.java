@@ -38,7 +38,7 @@ public final class ReplayedPartition implements AutoCloseable {
                 switch (table) {
                     case BUCKETS -> new BucketProcessor(served, limits.told());
                     case OBJECTS -> new ObjectProcessor(served, limits, false);
-                    case CHUNKS -> new ChunkProcessor(served, limits.garbage());
+                    case CHUNKS -> new ChunkProcessor(served, limits);
                     case IDENTITY -> new IdentityProcessor(served, limits.told());
                 };
         processor.init(context);
@@ -58,7 +58,9 @@ public final class ReplayedPartition implements AutoCloseable {
     /** Folds a record; of a topic's, in the order of their offsets. */
     public void fold(ConsumerRecord<byte[], byte[]> record) {
         context.at(record);
-        processor.process(new Record<>(record.key(), record.value(), record.timestamp()));
+        long timestampMs = Math.max(0, record.timestamp());
+        processor.process(
+                new Record<>(record.key(), record.value(), timestampMs, record.headers()));
     }
 
     /** The digest of what was folded, once all that has become due is done. */

@@ -15,6 +15,7 @@ import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
 import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.identity.IdentityEvent.UserCreated;
 import io.cyxcloud.events.identity.IdentityEvent.UserDeleted;
 import io.cyxcloud.events.node.Heartbeat;
@@ -25,6 +26,7 @@ import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.RepairEvent.RepairFailed;
 import io.cyxcloud.events.repair.RepairEvent.ShardRelocated;
 import io.cyxcloud.events.repair.ShardTarget;
+import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.usage.AccountKind;
@@ -60,7 +62,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /** A log of every topic that is projected. Objects are decided by the real rules. */
 final class RandomLog {
-    private static final int PARTITIONS = 2;
+    static final int PARTITIONS = 2;
     private static final Day DAY = new Day("2026-12-21");
     private static final List<NodeId> NODES =
             IntStream.range(0, 6).mapToObj(i -> new NodeId("n" + i)).toList();
@@ -307,13 +309,14 @@ final class RandomLog {
     }
 
     private static int partition(ChunkId chunk) {
-        return Math.floorMod(chunk.stream().hashCode(), PARTITIONS);
+        return RecordKeys.partition(RecordKeys.ofStream(chunk.stream()), PARTITIONS);
     }
 
     private <T> void add(Topic<T> topic, int partition, T event) {
         List<ConsumerRecord<byte[], byte[]>> to =
                 records.computeIfAbsent(
                         new TopicPartition(topic.name(), partition), _ -> new ArrayList<>());
+        byte[] value = AvroCodec.ofEvents(topic.valueType()).encode(event);
         to.add(
                 new ConsumerRecord<>(
                         topic.name(),
@@ -324,8 +327,8 @@ final class RandomLog {
                         0,
                         0,
                         new byte[0],
-                        AvroCodec.ofEvents(topic.valueType()).encode(event),
-                        new org.apache.kafka.common.header.internals.RecordHeaders(),
+                        value,
+                        RecordMarker.of(topic.name(), value),
                         java.util.Optional.empty()));
     }
 }

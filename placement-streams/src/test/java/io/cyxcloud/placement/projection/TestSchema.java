@@ -26,7 +26,7 @@ final class TestSchema implements AutoCloseable {
     private static int count;
 
     final ProjectionConfig config;
-    private final Batch.Folder folder = new Batch.Folder();
+    private final Batch.Folder folder = new Batch.Folder(_ -> RandomLog.PARTITIONS);
     private Connection database;
 
     TestSchema(EmbeddedPostgres postgres) throws SQLException {

@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.streams;
 
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.topic.Topic;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -73,7 +74,12 @@ final class FoldTask {
         }
         TopicLog.Entry entry = log.entries.get(read[which]);
         context.setRecordMetadata(log.topic.name(), log.partition, read[which]++);
-        processor.process(new Record<>(new byte[16], entry.value(), entry.timeMs()));
+        processor.process(
+                new Record<>(
+                        new byte[16],
+                        entry.value(),
+                        entry.timeMs(),
+                        RecordMarker.of(log.topic.name(), entry.value())));
         return true;
     }
 

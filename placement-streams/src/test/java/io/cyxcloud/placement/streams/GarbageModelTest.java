@@ -22,6 +22,7 @@ import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.NoteTime;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition.Always;
+import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
@@ -238,14 +239,14 @@ class GarbageModelTest {
     private FoldTask chunkTask(List<TopicLog<?>> inputs) {
         return new FoldTask(
                 folder,
-                () -> new ChunkProcessor(new ServedPartitions(), LIMITS),
+                () -> new ChunkProcessor(new ServedPartitions(), FOLDS),
                 PlacementTopology.CHUNK_STORE,
                 0,
                 inputs);
     }
 
     private static int partition(String key) {
-        return Math.floorMod(key.hashCode(), OBJECT_PARTITIONS);
+        return RecordKeys.partition(RecordKeys.ofObject(Given.BUCKET, key), OBJECT_PARTITIONS);
     }
 
     private Write begin(

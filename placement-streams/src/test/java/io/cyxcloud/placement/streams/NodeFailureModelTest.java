@@ -37,6 +37,7 @@ import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.placement.core.chunk.GarbageLimits;
+import io.cyxcloud.placement.core.membership.MembershipLimits;
 import io.cyxcloud.placement.core.object.Given;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -243,7 +244,11 @@ class NodeFailureModelTest {
     private FoldTask task(ServedPartitions here) {
         return new FoldTask(
                 folder,
-                () -> new ChunkProcessor(here, LIMITS, CHUNKS_PER_STEP_MAX),
+                () ->
+                        new ChunkProcessor(
+                                here,
+                                new FoldLimits(MembershipLimits.DEFAULT, LIMITS, 1, 1, _ -> {}),
+                                CHUNKS_PER_STEP_MAX),
                 PlacementTopology.CHUNK_STORE,
                 0,
                 List.of(placements, shards, streams));

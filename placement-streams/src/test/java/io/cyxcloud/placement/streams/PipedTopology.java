@@ -3,6 +3,7 @@ package io.cyxcloud.placement.streams;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
@@ -71,7 +72,7 @@ final class PipedTopology implements AutoCloseable {
     }
 
     <T> void pipe(Topic<T> topic, byte[] key, T value) {
-        driver.createInputTopic(topic.name(), new ByteArraySerializer(), new ByteArraySerializer())
+        driver.createInputTopic(topic.name(), new ByteArraySerializer(), RecordMarker.SERIALIZER)
                 .pipeInput(key, AvroCodec.ofEvents(topic.valueType()).encode(value));
     }
 

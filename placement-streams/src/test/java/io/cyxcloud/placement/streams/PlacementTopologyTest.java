@@ -20,6 +20,7 @@ import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.identity.IdentityCommand.CreateAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.CreateUser;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyCreated;
@@ -137,7 +138,7 @@ class PlacementTopologyTest {
     private <T> void pipe(Topic<T> topic, byte[] key, T value) {
         TestInputTopic<byte[], byte[]> input =
                 driver.createInputTopic(
-                        topic.name(), new ByteArraySerializer(), new ByteArraySerializer());
+                        topic.name(), new ByteArraySerializer(), RecordMarker.SERIALIZER);
         input.pipeInput(key, AvroCodec.ofEvents(topic.valueType()).encode(value));
     }
 

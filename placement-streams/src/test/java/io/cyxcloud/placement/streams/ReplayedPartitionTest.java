@@ -7,6 +7,7 @@ import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
@@ -37,7 +38,6 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -210,7 +210,7 @@ class ReplayedPartitionTest {
                         topic.name(),
                         name ->
                                 driver.createInputTopic(
-                                        name, new ByteArraySerializer(), new ByteArraySerializer()))
+                                        name, new ByteArraySerializer(), RecordMarker.SERIALIZER))
                 .pipeInput(new byte[16], bytes, nowMs);
         remember(topic.name(), bytes, nowMs);
         for (TestRecord<byte[], byte[]> derived : streamEvents.readRecordsToList()) {
@@ -237,7 +237,7 @@ class ReplayedPartitionTest {
                         value.length,
                         new byte[16],
                         value,
-                        new RecordHeaders(),
+                        RecordMarker.of(topic, value),
                         Optional.empty()));
     }
 

@@ -1,8 +1,6 @@
 package io.cyxcloud.repair.agent;
 
-import io.cyxcloud.events.codec.AvroCodec;
-import io.cyxcloud.events.codec.UnknownSchemaException;
-import io.cyxcloud.events.codec.UnreadableRecordException;
+import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.log.GroupConsumer;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.repair.RepairCommand;
@@ -41,7 +39,8 @@ public final class RepairAgent implements AutoCloseable {
 
     private static final Duration CLOSE_MAX = Duration.ofSeconds(10);
 
-    private final AvroCodec<RepairCommand> codec = AvroCodec.strict(RepairCommand.class);
+    private final RecordDecoder<RepairCommand> decoder =
+            RecordDecoder.strict(Topics.REPAIR_COMMANDS);
     private final RepairWork work;
     private final Consumer<byte[], byte[]> consumer;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -164,20 +163,11 @@ public final class RepairAgent implements AutoCloseable {
     }
 
     private void take(ConsumerRecord<byte[], byte[]> record) {
-        RepairCommand command;
-        try {
-            command = codec.decode(record.value());
-        } catch (UnknownSchemaException e) {
-            throw e; // not committed: an agent of newer software takes it
-        } catch (UnreadableRecordException e) {
-            LOG.error(
-                    "{}/{}/{} is not readable and has no effect",
-                    record.topic(),
-                    record.partition(),
-                    record.offset(),
-                    e);
-            return;
-        }
+        // A record of newer software throws and is not committed: an upgraded agent takes it.
+        decoder.read(record).ifPresent(this::carryOut);
+    }
+
+    private void carryOut(RepairCommand command) {
         switch (command) {
             case RepairScheduled scheduled -> work.carryOut(scheduled);
         }

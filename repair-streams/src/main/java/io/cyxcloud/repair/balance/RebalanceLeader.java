@@ -1,7 +1,7 @@
 package io.cyxcloud.repair.balance;
 
 import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveOrdered;
-import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.codec.UnreadableRecordException;
 import io.cyxcloud.events.log.EventFeed;
 import io.cyxcloud.events.log.EventLog;
@@ -42,7 +42,7 @@ public final class RebalanceLeader implements AutoCloseable {
     /** Few moves at a time: readers notice twenty that begin at once, and not two. */
     private static final long STEP_MS = 200;
 
-    private final AvroCodec<Heartbeat> codec = AvroCodec.ofEvents(Heartbeat.class);
+    private final RecordDecoder<Heartbeat> decoder = RecordDecoder.lenient(Topics.HEARTBEATS);
     private final Rebalancer rebalancer;
     private final KafkaAccess kafka;
     private final Consumer<byte[], byte[]> consumer;
@@ -150,7 +150,8 @@ public final class RebalanceLeader implements AutoCloseable {
 
     private void hear(ConsumerRecord<byte[], byte[]> record) {
         try {
-            rebalancer.heard(codec.decode(record.value()), System.currentTimeMillis());
+            decoder.read(record)
+                    .ifPresent(beat -> rebalancer.heard(beat, System.currentTimeMillis()));
         } catch (UnreadableRecordException e) {
             LOG.debug("a heartbeat is not readable", e);
         }

@@ -2,8 +2,7 @@ package io.cyxcloud.repair.streams;
 
 import io.cyxcloud.events.chunk.ChunkEvent;
 import io.cyxcloud.events.codec.AvroCodec;
-import io.cyxcloud.events.codec.UnknownSchemaException;
-import io.cyxcloud.events.codec.UnreadableRecordException;
+import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.repair.RepairCommand;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.RepairEvent;
@@ -26,6 +25,8 @@ import io.cyxcloud.repair.core.RepairShare;
 import io.cyxcloud.repair.core.Urgency;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.processor.PunctuationType;
@@ -45,8 +46,6 @@ import org.slf4j.LoggerFactory;
  */
 final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]> {
     private static final Logger LOG = LoggerFactory.getLogger(RepairProcessor.class);
-    private static final AvroCodec<ChunkEvent> WORD = AvroCodec.strict(ChunkEvent.class);
-    private static final AvroCodec<RepairEvent> OUTCOME = AvroCodec.strict(RepairEvent.class);
     private static final AvroCodec<RepairCommand> COMMAND = AvroCodec.strict(RepairCommand.class);
     private static final Duration TICK = Duration.ofMillis(250);
 
@@ -61,13 +60,21 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
     private final RepairLoad load;
     private final Supplier<ClusterMap> map;
     private final RepairShare share;
+    private final RecordDecoder<ChunkEvent> chunkEvents;
+    private final RecordDecoder<RepairEvent> repairEvents;
     private RepairCluster cluster = RepairCluster.over(ClusterMap.EMPTY);
     private ProcessorContext<byte[], byte[]> context;
     private RepairTable table;
     private boolean hasEnded;
 
     @SuppressWarnings("NullAway.Init") // init() comes before process()
-    RepairProcessor(RepairLimits limits, RepairLoad load, Supplier<ClusterMap> map) {
+    RepairProcessor(
+            RepairLimits limits,
+            RepairLoad load,
+            Supplier<ClusterMap> map,
+            IntSupplier partitionCount) {
+        this.chunkEvents = RecordDecoder.strict(Topics.CHUNK_EVENTS, partitionCount);
+        this.repairEvents = RecordDecoder.strict(Topics.REPAIR_EVENTS, partitionCount);
         this.limits = limits;
         this.decider = new RepairDecider(limits);
         this.load = load;
@@ -92,35 +99,34 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
     public void process(Record<byte[], byte[]> record) {
         RecordMetadata at = context.recordMetadata().orElseThrow();
         long nowMs = context.currentSystemTimeMs();
-        try {
-            if (at.topic().equals(Topics.CHUNK_EVENTS.name())) {
-                ChunkEvent event = WORD.decode(record.value());
-                RepairRow before = table.find(event.chunk());
-                become(
-                        event.chunk(),
-                        before,
-                        RepairFold.apply(before, event, record.timestamp(), nowMs));
-            } else {
-                RepairEvent event = OUTCOME.decode(record.value());
-                ChunkId chunk = event.shard().chunk();
-                RepairRow before = table.find(chunk);
-                if (before != null) {
-                    become(chunk, before, RepairFold.apply(before, event, limits, nowMs));
-                }
-            }
-        } catch (UnknownSchemaException e) {
-            throw e; // newer software would not pass over it: this task must stop
-        } catch (UnreadableRecordException e) {
-            // a repair that is not begun for it is begun by the chunk's next word
-            LOG.error(
-                    "{}/{}/{} is not readable and has no effect: {}",
-                    at.topic(),
-                    at.partition(),
-                    at.offset(),
-                    e.getMessage());
+        if (at.topic().equals(Topics.CHUNK_EVENTS.name())) {
+            read(chunkEvents, record, at)
+                    .ifPresent(event -> fold(event, record.timestamp(), nowMs));
+        } else {
+            read(repairEvents, record, at).ifPresent(event -> fold(event, nowMs));
         }
         if (hasEnded) {
             begin(nowMs, LOOKS_PER_END_MAX);
+        }
+    }
+
+    /** Skips a foreign record. Throws at a record of newer software, which stops this task. */
+    private static <T> Optional<T> read(
+            RecordDecoder<T> decoder, Record<byte[], byte[]> record, RecordMetadata at) {
+        return decoder.read(
+                at.partition(), at.offset(), record.key(), record.value(), record.headers());
+    }
+
+    private void fold(ChunkEvent event, long timestampMs, long nowMs) {
+        RepairRow before = table.find(event.chunk());
+        become(event.chunk(), before, RepairFold.apply(before, event, timestampMs, nowMs));
+    }
+
+    private void fold(RepairEvent event, long nowMs) {
+        ChunkId chunk = event.shard().chunk();
+        RepairRow before = table.find(chunk);
+        if (before != null) {
+            become(chunk, before, RepairFold.apply(before, event, limits, nowMs));
         }
     }
 

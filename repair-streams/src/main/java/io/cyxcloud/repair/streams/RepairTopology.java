@@ -1,5 +1,7 @@
 package io.cyxcloud.repair.streams;
 
+import io.cyxcloud.events.codec.RecordMarker;
+import io.cyxcloud.events.log.InputTimestamps;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
@@ -9,10 +11,12 @@ import io.cyxcloud.repair.core.RepairLoad;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.streams.AutoOffsetReset;
 import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.processor.StreamPartitioner;
 import org.apache.kafka.streams.state.Stores;
@@ -39,14 +43,19 @@ public final class RepairTopology {
      *
      * @param load what is under way in this process; shared by all its tasks
      * @param map the newest cluster map
+     * @param partitionCount of each of the three topics
      */
-    public static Topology build(RepairLimits limits, RepairLoad load, Supplier<ClusterMap> map) {
+    public static Topology build(
+            RepairLimits limits,
+            RepairLoad load,
+            Supplier<ClusterMap> map,
+            IntSupplier partitionCount) {
         Topology topology = new Topology();
         source(topology, "chunk-events", Topics.CHUNK_EVENTS);
         source(topology, "repair-events", Topics.REPAIR_EVENTS);
         topology.addProcessor(
                 "repair-processor",
-                () -> new RepairProcessor(limits, load, map),
+                () -> new RepairProcessor(limits, load, map, partitionCount),
                 "chunk-events",
                 "repair-events");
         topology.addStateStore(
@@ -61,7 +70,7 @@ public final class RepairTopology {
                 "repair-commands",
                 Topics.REPAIR_COMMANDS.name(),
                 new ByteArraySerializer(),
-                new ByteArraySerializer(),
+                RecordMarker.SERIALIZER,
                 BY_STREAM,
                 "repair-processor");
         return topology;
@@ -69,6 +78,11 @@ public final class RepairTopology {
 
     private static void source(Topology topology, String name, Topic<?> topic) {
         topology.addSource(
-                name, new ByteArrayDeserializer(), new ByteArrayDeserializer(), topic.name());
+                (AutoOffsetReset) null,
+                name,
+                InputTimestamps.NOT_IN_FUTURE,
+                new ByteArrayDeserializer(),
+                new ByteArrayDeserializer(),
+                topic.name());
     }
 }

@@ -93,7 +93,7 @@ class RepairTopologyTest {
         properties.put("state.dir", folder.toString());
         properties.put("rocksdb.config.setter", SmallRocksDb.class);
         return new TopologyTestDriver(
-                RepairTopology.build(LIMITS, load, RepairTopologyTest::map), properties);
+                RepairTopology.build(LIMITS, load, RepairTopologyTest::map, () -> 1), properties);
     }
 
     @AfterEach
@@ -220,7 +220,7 @@ class RepairTopologyTest {
 
     @Test
     void aTaskThatComesBackHasItsRepairsOnTheLoadAgain() {
-        RepairProcessor task = new RepairProcessor(LIMITS, load, RepairTopologyTest::map);
+        RepairProcessor task = new RepairProcessor(LIMITS, load, RepairTopologyTest::map, () -> 1);
         MockProcessorContext<byte[], byte[]> context = new MockProcessorContext<>();
         KeyValueStore<Bytes, byte[]> store =
                 Stores.keyValueStoreBuilder(

@@ -1,7 +1,7 @@
 package io.cyxcloud.s3.access;
 
 import io.cyxcloud.events.access.AccessRecord;
-import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.log.FaultPauses;
 import io.cyxcloud.events.log.GroupConsumer;
 import io.cyxcloud.events.log.KafkaAccess;
@@ -47,7 +47,7 @@ public final class LogDelivery implements AutoCloseable {
     private final KafkaAccess kafka;
     private final LogObjects objects;
     private final Duration every;
-    private final AvroCodec<AccessRecord> codec = AvroCodec.ofEvents(AccessRecord.class);
+    private final RecordDecoder<AccessRecord> decoder = RecordDecoder.lenient(Topics.ACCESS_LOG);
     private final FaultPauses pauses = new FaultPauses("the delivery of buckets' logs");
     private final Thread thread;
     private volatile boolean closing;
@@ -98,7 +98,7 @@ public final class LogDelivery implements AutoCloseable {
             ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL_MAX);
             buckets.clear(); // what was answered before a request holds for its record
             for (ConsumerRecord<byte[], byte[]> record : records) {
-                add(codec.decode(record.value()));
+                decoder.read(record).ifPresent(this::add);
             }
             if (System.nanoTime() - sinceNs > every.toNanos() || linesBytes > LINES_BYTES_MAX) {
                 write();

@@ -1,7 +1,7 @@
 package io.cyxcloud.s3.inventory;
 
 import io.cyxcloud.events.bucket.BucketEvent;
-import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.log.FaultPauses;
 import io.cyxcloud.events.log.GroupConsumer;
 import io.cyxcloud.events.log.KafkaAccess;
@@ -41,7 +41,7 @@ public final class InventoryDelivery implements AutoCloseable {
 
     private final KafkaAccess kafka;
     private final InventoryObjects objects;
-    private final AvroCodec<BucketEvent> codec = AvroCodec.ofEvents(BucketEvent.class);
+    private final RecordDecoder<BucketEvent> decoder = RecordDecoder.lenient(Topics.BUCKET_EVENTS);
     private final FaultPauses pauses = new FaultPauses("the delivery of inventories");
     private final ExecutorService making = Executors.newVirtualThreadPerTaskExecutor();
     private final Thread thread;
@@ -88,7 +88,8 @@ public final class InventoryDelivery implements AutoCloseable {
 
     private void follow(KafkaConsumer<byte[], byte[]> consumer) {
         while (!closing) {
-            consumer.poll(POLL_MAX).forEach(record -> wanted.apply(codec.decode(record.value())));
+            consumer.poll(POLL_MAX)
+                    .forEach(record -> decoder.read(record).ifPresent(wanted::apply));
             if (knowsAll(consumer)) {
                 goOn();
             }

@@ -1,7 +1,6 @@
 package io.cyxcloud.s3.notification;
 
-import io.cyxcloud.events.codec.AvroCodec;
-import io.cyxcloud.events.codec.UnreadableRecordException;
+import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.log.FaultPauses;
 import io.cyxcloud.events.log.GroupConsumer;
 import io.cyxcloud.events.log.KafkaAccess;
@@ -44,8 +43,8 @@ final class TargetFeed implements AutoCloseable {
 
     private final String name;
     private final KafkaAccess kafka;
-    private final AvroCodec<ObjectNotification> codec =
-            AvroCodec.ofEvents(ObjectNotification.class);
+    private final RecordDecoder<ObjectNotification> decoder =
+            RecordDecoder.lenient(Topics.NOTIFICATIONS);
     private final FaultPauses pauses;
     private final Target target;
     private final Deliveries deliveries;
@@ -141,19 +140,8 @@ final class TargetFeed implements AutoCloseable {
     private List<ObjectNotification> mine(ConsumerRecords<byte[], byte[]> records) {
         List<ObjectNotification> mine = new ArrayList<>();
         for (ConsumerRecord<byte[], byte[]> record : records) {
-            try {
-                ObjectNotification told = codec.decode(record.value());
-                if (told.target().equals(name)) {
-                    mine.add(told);
-                }
-            } catch (UnreadableRecordException e) {
-                LOG.error(
-                        "{} {}/{} is passed over",
-                        record.topic(),
-                        record.partition(),
-                        record.offset(),
-                        e);
-            }
+            // A record of newer software throws, so its notification is not lost.
+            decoder.read(record).filter(event -> event.target().equals(name)).ifPresent(mine::add);
         }
         return mine;
     }

@@ -1,6 +1,6 @@
 package io.cyxcloud.shardstore.kafka;
 
-import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.codec.UnreadableRecordException;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.node.NodeCommand;
@@ -37,7 +37,7 @@ public final class NodeCommandFeed implements AutoCloseable {
     /** A command has up to 1,000 shards. */
     private static final int COMMANDS_PER_POLL_MAX = 20;
 
-    private final AvroCodec<NodeCommand> codec = AvroCodec.strict(NodeCommand.class);
+    private final RecordDecoder<NodeCommand> decoder = RecordDecoder.strict(Topics.NODE_COMMANDS);
     private final NodeId node;
     private final Consumer<NodeCommand> sink;
     private final KafkaConsumer<byte[], byte[]> consumer;
@@ -108,9 +108,9 @@ public final class NodeCommandFeed implements AutoCloseable {
     private void take(ConsumerRecord<byte[], byte[]> record) {
         NodeCommand command;
         try {
-            command = codec.decode(record.value());
+            command = decoder.read(record).orElse(null);
         } catch (UnreadableRecordException e) {
-            // damaged, or of newer software: what is not done is told again
+            // of newer software: what is not done is told again
             LOG.error(
                     "{}/{}/{} is not readable and has no effect",
                     record.topic(),
@@ -119,7 +119,7 @@ public final class NodeCommandFeed implements AutoCloseable {
                     e);
             return;
         }
-        if (!command.node().equals(node)) {
+        if (command == null || !command.node().equals(node)) {
             return;
         }
         try {

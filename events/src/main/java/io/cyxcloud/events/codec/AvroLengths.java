@@ -1,0 +1,60 @@
+package io.cyxcloud.events.codec;
+
+import java.io.IOException;
+import org.apache.avro.Schema;
+import org.apache.avro.io.BinaryDecoder;
+
+/**
+ * Checks the lengths and counts in an Avro binary against its size, without allocating. Avro's
+ * resolving reader allocates whatever a length claims, so a few foreign bytes could exhaust the
+ * heap.
+ */
+final class AvroLengths {
+    private AvroLengths() {}
+
+    /**
+     * Reads one datum and discards it.
+     *
+     * @param sizeBytes size of the whole binary, which no length or count may exceed
+     * @throws IOException if the datum is truncated or a length is impossible
+     */
+    static void check(Schema schema, BinaryDecoder in, int sizeBytes) throws IOException {
+        switch (schema.getType()) {
+            case RECORD -> {
+                for (Schema.Field field : schema.getFields()) {
+                    check(field.schema(), in, sizeBytes);
+                }
+            }
+            case UNION -> check(schema.getTypes().get(in.readIndex()), in, sizeBytes);
+            case ARRAY -> {
+                for (long count = in.readArrayStart(); count != 0; count = in.arrayNext()) {
+                    for (int left = bounded(count, sizeBytes); left > 0; left--) {
+                        check(schema.getElementType(), in, sizeBytes);
+                    }
+                }
+            }
+            case MAP -> {
+                for (long count = in.readMapStart(); count != 0; count = in.mapNext()) {
+                    for (int left = bounded(count, sizeBytes); left > 0; left--) {
+                        in.skipFixed(bounded(in.readLong(), sizeBytes));
+                        check(schema.getValueType(), in, sizeBytes);
+                    }
+                }
+            }
+            case STRING, BYTES -> in.skipFixed(bounded(in.readLong(), sizeBytes));
+            case FIXED -> in.skipFixed(schema.getFixedSize());
+            case INT, LONG, ENUM -> in.readLong();
+            case FLOAT -> in.readFloat();
+            case DOUBLE -> in.readDouble();
+            case BOOLEAN -> in.readBoolean();
+            case NULL -> {}
+        }
+    }
+
+    private static int bounded(long length, int sizeBytes) throws IOException {
+        if (length < 0 || length > sizeBytes) {
+            throw new IOException("a length of " + length + " in " + sizeBytes + " bytes");
+        }
+        return (int) length;
+    }
+}

@@ -1,0 +1,167 @@
+package io.cyxcloud.events.codec;
+
+import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.Topics;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.function.IntSupplier;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.header.Headers;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decodes the records of one topic, and separates foreign records from those of newer software.
+ * Every consumer of the log uses it, so that all of them skip the same records. Thread-safe.
+ *
+ * <p>The classification depends only on the record and the topic's partition count:
+ *
+ * <ol>
+ *   <li>A record with a {@link RecordMarker} was written by CyxCloud. If it cannot be decoded, for
+ *       any reason, it is <em>newer</em>.
+ *   <li>A record without a marker is <em>foreign</em>, unless it is an exact encoding in one of the
+ *       schemas that predate the marker. That list is frozen, so a version that knows more schemas
+ *       still quarantines the same records.
+ *   <li>A record without a key or a value, or on a partition that does not own its subject, is
+ *       <em>foreign</em>.
+ * </ol>
+ */
+public final class RecordDecoder<T> {
+    private static final Logger LOG = LoggerFactory.getLogger(RecordDecoder.class);
+
+    private final Topic<T> topic;
+    private final AvroCodec<T> codec;
+    private final IntSupplier partitionCounter;
+    private volatile int partitionCount;
+
+    private RecordDecoder(Topic<T> topic, AvroCodec<T> codec, IntSupplier partitionCounter) {
+        this.topic = topic;
+        this.codec = codec;
+        this.partitionCounter = partitionCounter;
+    }
+
+    /**
+     * Creates a decoder for a fold. It accepts only the schemas that are bundled with this
+     * software, because state must not lose fields that newer software wrote.
+     *
+     * @param partitionCount the topic's partition count; called on first need, while decoding
+     */
+    public static <T> RecordDecoder<T> strict(Topic<T> topic, IntSupplier partitionCount) {
+        return new RecordDecoder<>(topic, AvroCodec.strict(topic.valueType()), partitionCount);
+    }
+
+    /** As {@link #strict(Topic, IntSupplier)}, for a topic whose partitions own no state. */
+    public static <T> RecordDecoder<T> strict(Topic<T> topic) {
+        return strict(topic, withoutPartitionCount(topic));
+    }
+
+    /**
+     * Creates a decoder that also reads newer schemas if a {@link SchemaSource} has them.
+     *
+     * @param partitionCount the topic's partition count; called on first need, while decoding
+     */
+    public static <T> RecordDecoder<T> lenient(Topic<T> topic, IntSupplier partitionCount) {
+        return new RecordDecoder<>(topic, AvroCodec.ofEvents(topic.valueType()), partitionCount);
+    }
+
+    /** As {@link #lenient(Topic, IntSupplier)}, for a topic whose partitions own no state. */
+    public static <T> RecordDecoder<T> lenient(Topic<T> topic) {
+        return lenient(topic, withoutPartitionCount(topic));
+    }
+
+    /**
+     * Returns the record's value, or empty if the record is foreign or padding.
+     *
+     * @throws UnknownSchemaException if newer software wrote the record
+     */
+    public Optional<T> read(ConsumerRecord<byte[], byte[]> record) {
+        return read(
+                record.partition(),
+                record.offset(),
+                record.key(),
+                record.value(),
+                record.headers());
+    }
+
+    /** As {@link #read(ConsumerRecord)}, from the parts of a record. */
+    public Optional<T> read(
+            int partition,
+            long offset,
+            byte @Nullable [] key,
+            byte @Nullable [] value,
+            Headers headers) {
+        return switch (classify(partition, key, value, headers)) {
+            case Decoded.Valid<T> valid -> Optional.of(valid.value());
+            case Decoded.Padding<T> _ -> Optional.empty();
+            case Decoded.Foreign<T> foreign -> {
+                LOG.debug("skipped {}/{}/{}: {}", topic, partition, offset, foreign.reason());
+                yield Optional.empty();
+            }
+            case Decoded.Newer<T> newer ->
+                    throw UnknownSchemaException.at(
+                            topic.name(), partition, offset, newer.reason());
+        };
+    }
+
+    /** Classifies a record. No content of the record makes this method throw. */
+    public Decoded<T> classify(ConsumerRecord<byte[], byte[]> record) {
+        return classify(record.partition(), record.key(), record.value(), record.headers());
+    }
+
+    private Decoded<T> classify(
+            int partition, byte @Nullable [] key, byte @Nullable [] value, Headers headers) {
+        if (value == null) {
+            return new Decoded.Foreign<>("the record has no value");
+        }
+        boolean marked = RecordMarker.isPresent(headers, topic.name(), value);
+        if (marked && value.length == 0) {
+            return new Decoded.Padding<>();
+        }
+        if (!marked) {
+            if (value.length < AvroCodec.HEADER_BYTES || value[0] != AvroCodec.MAGIC) {
+                return new Decoded.Foreign<>("the value does not begin with a schema id");
+            }
+            int id = ByteBuffer.wrap(value).getInt(1);
+            if (!SchemaBundle.predatesMarker(id)) {
+                return new Decoded.Foreign<>(
+                        "schema id " + id + " without a valid CyxCloud marker header");
+            }
+        }
+        if (key == null) {
+            return new Decoded.Foreign<>("the record has no key");
+        }
+        T decoded;
+        try {
+            decoded = codec.decodeExactly(value);
+        } catch (UnreadableRecordException e) {
+            String reason = String.valueOf(e.getMessage());
+            return marked ? new Decoded.Newer<>(reason) : new Decoded.Foreign<>(reason);
+        }
+        int owner = owner(decoded, partition);
+        return owner == partition
+                ? new Decoded.Valid<>(decoded)
+                : new Decoded.Foreign<>(
+                        "%s belongs on partition %d"
+                                .formatted(decoded.getClass().getSimpleName(), owner));
+    }
+
+    private int owner(T value, int partition) {
+        if (!Topics.ownsState(topic)) {
+            return partition;
+        }
+        if (partitionCount == 0) {
+            partitionCount = partitionCounter.getAsInt();
+        }
+        byte[] key = partitionCount == 1 ? null : RecordKeys.ofSubject(value);
+        return key == null ? partition : RecordKeys.partition(key, partitionCount);
+    }
+
+    private static IntSupplier withoutPartitionCount(Topic<?> topic) {
+        if (Topics.ownsState(topic)) {
+            throw new IllegalArgumentException("decoding " + topic + " needs its partition count");
+        }
+        return () -> 1;
+    }
+}
