@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param customerKeysInClear whether clients may send keys of theirs over a network without TLS
  * @param lifecycleDayMs how long a day of new lifecycles takes; shorter in tests
  * @param notificationTargets whom buckets can notify, by name
+ * @param bucketsPerUserMax the bucket limit of users whose quota names none; 0 for no limit
  */
 public record GatewayConfig(
         String host,
@@ -53,7 +54,8 @@ public record GatewayConfig(
         @Nullable Tls tls,
         boolean customerKeysInClear,
         long lifecycleDayMs,
-        Set<String> notificationTargets) {
+        Set<String> notificationTargets,
+        int bucketsPerUserMax) {
     /** 4 KiB in 30 s is slower than any client that means it. */
     public static final int BODY_PROGRESS_BYTES_MIN = 4 << 10;
 
@@ -92,6 +94,7 @@ public record GatewayConfig(
         require(idleTimeoutMs >= 1, "idleTimeoutMs", idleTimeoutMs, "at least 1");
         require(bodyTimeoutMs >= 1, "bodyTimeoutMs", bodyTimeoutMs, "at least 1");
         require(shutdownTimeoutMs >= 0, "shutdownTimeoutMs", shutdownTimeoutMs, "at least 0");
+        require(bucketsPerUserMax >= 0, "bucketsPerUserMax", bucketsPerUserMax, "at least 0");
         require(lifecycleDayMs >= 1, "lifecycleDayMs", lifecycleDayMs, "at least 1");
     }
 
@@ -117,7 +120,8 @@ public record GatewayConfig(
                 null,
                 false,
                 Lifecycle.DAY_MS,
-                Set.of());
+                Set.of(),
+                10_000);
     }
 
     /** The same with TLS. */
@@ -142,7 +146,8 @@ public record GatewayConfig(
                 files,
                 customerKeysInClear,
                 lifecycleDayMs,
-                notificationTargets);
+                notificationTargets,
+                bucketsPerUserMax);
     }
 
     private static void require(boolean holds, String name, Object value, String expected) {

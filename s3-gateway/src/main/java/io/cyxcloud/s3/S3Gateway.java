@@ -95,7 +95,8 @@ public final class S3Gateway implements AutoCloseable {
                         credentials,
                         config.customerKeysInClear(),
                         config.lifecycleDayMs(),
-                        config.notificationTargets());
+                        config.notificationTargets(),
+                        config.bucketsPerUserMax());
         S3Dispatcher dispatcher =
                 new S3Dispatcher(
                         config.addressing(),

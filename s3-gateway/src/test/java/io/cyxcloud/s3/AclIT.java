@@ -45,7 +45,7 @@ class AclIT {
     private static final String BUCKET = "with-lists";
     private static final String EVERYBODY_WRITES =
             """
-            {"Statement": [{"Effect": "Allow", "Principal": "*", "Action": "s3:PutObject",
+            {"Statement": [{"Effect": "Allow", "Principal": "*", "Action": ["s3:PutObject", "s3:PutObjectAcl"],
               "Resource": "arn:aws:s3:::%s/*"}]}
             """
                     .formatted(BUCKET);

@@ -36,7 +36,8 @@ final class MemoryBackend {
                 Credentials.of(Credential.root("k", "s", "root", "root")),
                 customerKeysInClear,
                 Lifecycle.DAY_MS,
-                Set.of());
+                Set.of(),
+                0);
     }
 
     /** The body of a request. */

@@ -18,6 +18,8 @@ import io.cyxcloud.events.query.ListQuery;
 import io.cyxcloud.events.query.ListedObject;
 import io.cyxcloud.events.query.ListedUpload;
 import io.cyxcloud.events.query.ListedVersion;
+import io.cyxcloud.events.query.MetadataAnswer.BucketsAnswer;
+import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.ObjectPage;
 import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.query.PartPage;
@@ -125,8 +127,18 @@ final class MemoryMetadata implements Metadata {
     }
 
     @Override
-    public synchronized List<BucketRow> buckets() {
-        return List.copyOf(buckets.values());
+    public synchronized BucketsAnswer buckets(FindBuckets query) {
+        List<BucketRow> owned =
+                buckets.values().stream()
+                        .filter(row -> query.owner() == null || row.owner().equals(query.owner()))
+                        .toList();
+        List<BucketRow> rest =
+                owned.stream()
+                        .filter(row -> row.name().startsWith(query.prefix()))
+                        .filter(row -> row.name().compareTo(query.after()) > 0)
+                        .toList();
+        int count = Math.min(rest.size(), query.countMax());
+        return new BucketsAnswer(rest.subList(0, count), count < rest.size(), owned.size());
     }
 
     @Override
@@ -353,7 +365,7 @@ final class MemoryMetadata implements Metadata {
             BucketId bucket, String key, @Nullable VersionName version) {
         boolean known = version == null || version instanceof VersionName.NullVersion;
         return new FoundVersion(
-                known ? content(bucket).objects.get(key) : null, null, false, null, 0);
+                known ? content(bucket).objects.get(key) : null, null, false, null, 0, List.of());
     }
 
     /** Of a bucket that was never versioned; versions are tested with the real metadata. */

@@ -17,6 +17,8 @@ public sealed interface BucketCommand {
      * Creates a bucket that nobody has.
      *
      * @param objectLock whether it is versioned and has object lock from its beginning
+     * @param ownerBucketsMax the command is rejected if the owner already has this many buckets; 0
+     *     for no limit. It is part of the command so that a replay does not depend on configuration
      */
     record CreateBucket(
             CommandId commandId,
@@ -25,8 +27,21 @@ public sealed interface BucketCommand {
             String owner,
             String location,
             long atMs,
-            boolean objectLock)
+            boolean objectLock,
+            long ownerBucketsMax)
             implements BucketCommand {
+        /** Without a bucket limit. */
+        public CreateBucket(
+                CommandId commandId,
+                String name,
+                BucketId bucket,
+                String owner,
+                String location,
+                long atMs,
+                boolean objectLock) {
+            this(commandId, name, bucket, owner, location, atMs, objectLock, 0);
+        }
+
         /** Without object lock. */
         public CreateBucket(
                 CommandId commandId,

@@ -10,6 +10,7 @@ import io.cyxcloud.events.state.UserRow;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.DeletionId;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +20,14 @@ import org.jspecify.annotations.Nullable;
 public sealed interface MetadataAnswer {
     record BucketAnswer(@Nullable BucketRow row) implements MetadataAnswer {}
 
-    record BucketsAnswer(List<BucketRow> rows) implements MetadataAnswer {
+    /**
+     * One page of buckets, sorted by name.
+     *
+     * @param truncated whether more buckets match than this page holds
+     * @param totalCount all buckets of the owner, or of the cluster, regardless of prefix and page
+     */
+    record BucketsAnswer(List<BucketRow> rows, boolean truncated, long totalCount)
+            implements MetadataAnswer {
         public BucketsAnswer {
             rows = List.copyOf(rows);
         }
@@ -58,6 +66,8 @@ public sealed interface MetadataAnswer {
      *     version that was asked for by its name
      * @param erasedMs when something of the key was erased last, by the log's time, where nothing
      *     is found as of a time before; otherwise 0
+     * @param latestTags for an as-of read: the latest tags of the version found and the tags of the
+     *     key's current object, where they differ from the row's; otherwise empty
      */
     record ObjectAnswer(
             @Nullable ObjectRow row,
@@ -65,8 +75,13 @@ public sealed interface MetadataAnswer {
             @Nullable MarkerRow marker,
             boolean versioned,
             @Nullable Expiry expiry,
-            long erasedMs)
+            long erasedMs,
+            List<Map<String, String>> latestTags)
             implements MetadataAnswer {
+        public ObjectAnswer {
+            latestTags = List.copyOf(latestTags);
+        }
+
         /** Of what is. */
         public ObjectAnswer(
                 @Nullable ObjectRow row,
@@ -74,7 +89,7 @@ public sealed interface MetadataAnswer {
                 @Nullable MarkerRow marker,
                 boolean versioned,
                 @Nullable Expiry expiry) {
-            this(row, sealedBy, marker, versioned, expiry, 0);
+            this(row, sealedBy, marker, versioned, expiry, 0, List.of());
         }
     }
 

@@ -77,7 +77,29 @@ public sealed interface MetadataQuery {
 
     record FindBucket(String name) implements OfBuckets {}
 
-    record FindBuckets(String prefix) implements OfBuckets {}
+    /**
+     * One page of buckets, sorted by name.
+     *
+     * @param prefix only names that start with it
+     * @param after only names that sort after it; empty for the first page
+     * @param owner only buckets of this owner id; null for all owners
+     * @param countMax page size, 0 (only count) to 10,000
+     */
+    record FindBuckets(String prefix, String after, @Nullable String owner, int countMax)
+            implements OfBuckets {
+        public static final int COUNT_MAX = 10_000;
+
+        public FindBuckets {
+            if (countMax < 0 || countMax > COUNT_MAX) {
+                throw new IllegalArgumentException(countMax + " buckets: expected 0..10000");
+            }
+        }
+
+        /** The same query for the page that follows the given name. */
+        public FindBuckets pageAfter(String name) {
+            return new FindBuckets(prefix, name, owner, countMax);
+        }
+    }
 
     /** What became of the command at this offset. */
     record FindBucketOutcome(long offset, CommandId commandId, String name) implements OfBuckets {}

@@ -28,6 +28,8 @@ public enum Rejection {
     /** The bucket's versioning and object lock do not allow it. */
     INVALID_BUCKET_STATE,
     BUCKET_EXISTS,
+    /** The owner has reached the bucket limit that the command names. */
+    TOO_MANY_BUCKETS,
     NO_SUCH_BUCKET,
     BUCKET_NOT_EMPTY,
     /** A later attempt to delete the bucket took over. */

@@ -3,6 +3,7 @@ package io.cyxcloud.infra.audit;
 import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.query.ListedUpload;
 import io.cyxcloud.events.query.ListedVersion;
+import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.PartPage;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.value.ClusterMap;
@@ -13,10 +14,12 @@ import io.cyxcloud.placement.client.Metadata;
 import io.cyxcloud.placement.client.NoSuchBucketException;
 import io.cyxcloud.shardstore.client.ShardClient;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Compares what objects need, what metadata says and what the disks hold, and changes nothing. It
@@ -29,6 +32,8 @@ import java.util.function.Supplier;
 public final class Audit {
     /** An acknowledgement is in the log, and folded, well before. */
     private static final Duration SECOND_LOOK_AFTER = Duration.ofSeconds(3);
+
+    private static final int BUCKETS_PER_PAGE = 1_000;
 
     /**
      * What was looked at, and found.
@@ -79,21 +84,26 @@ public final class Audit {
 
     /** Looks at all buckets, and at all that is on the nodes. */
     public Result all() throws InterruptedException {
-        return run(metadata.buckets(), nodes.map().nodes());
+        Stream<BucketRow> buckets =
+                metadata.bucketPages(new FindBuckets("", "", null, BUCKETS_PER_PAGE))
+                        .flatMap(List::stream)
+                        // unless it is resolved, a bucket whose deletion is pending looks deleted
+                        .flatMap(listed -> metadata.resolve(listed.name()).stream());
+        return run(buckets.iterator(), nodes.map().nodes());
     }
 
     /** Looks at what one bucket needs. */
     public Result of(BucketRow bucket) throws InterruptedException {
-        return run(List.of(bucket), List.of());
+        return run(List.of(bucket).iterator(), List.of());
     }
 
-    private Result run(List<BucketRow> buckets, List<NodeInfo> members)
+    private Result run(Iterator<BucketRow> buckets, List<NodeInfo> members)
             throws InterruptedException {
         try (Crew crew = crew()) {
             Listed listed = new Listed(crew);
-            for (BucketRow bucket : buckets) {
+            while (buckets.hasNext() && !listed.isFull()) {
                 try {
-                    walk.walk(bucket, listed);
+                    walk.walk(buckets.next(), listed);
                 } catch (NoSuchBucketException e) {
                     // it was deleted meanwhile
                 }

@@ -54,9 +54,8 @@ public final class ListCommand implements Callable<Integer> {
     public Integer call() {
         try (S3Endpoint endpoint = options.open()) {
             if (place == null) {
-                endpoint.buckets()
-                        .forEach(bucket ->
-                                print(bucket.creationDate(), null, "bucket", bucket.name()));
+                endpoint.buckets(
+                        bucket -> print(bucket.creationDate(), null, "bucket", bucket.name()));
             } else {
                 list(endpoint, Place.remote(place));
             }

@@ -21,7 +21,8 @@ final class QuotaOptions {
         try {
             return new Quota(
                     size == null ? now.sizeBytesMax() : ByteSize.parse(size).bytes(),
-                    objects == null ? now.objectCountMax() : objects);
+                    objects == null ? now.objectCountMax() : objects,
+                    now.bucketCountMax());
         } catch (IllegalArgumentException e) {
             throw new OperatorException("quota: " + e.getMessage(), e);
         }

@@ -93,8 +93,9 @@ final class StatusReport {
                                 .map(p ->
                                         p.getKey() + " " + p.getValue()[0] + "/" + p.getValue()[1])
                                 .collect(Collectors.joining(", "))));
-        nodes.stream()
-                .filter(node -> node.info().health() != NodeHealth.HEALTHY)
+        List<NodeStatus> unhealthy =
+                nodes.stream().filter(node -> node.info().health() != NodeHealth.HEALTHY).toList();
+        unhealthy.stream()
                 .limit(NODES_SHOWN_MAX)
                 .forEach(node ->
                         line(
@@ -109,6 +110,14 @@ final class StatusReport {
                                         node.complaint().isEmpty()
                                                 ? ""
                                                 : ": " + node.complaint())));
+        if (unhealthy.size() > NODES_SHOWN_MAX) {
+            line(
+                    out,
+                    "",
+                    "and "
+                            + (unhealthy.size() - NODES_SHOWN_MAX)
+                            + " more that are not healthy; status --json lists all nodes");
+        }
     }
 
     private static void redundancy(StringBuilder out, Redundancy redundancy) {

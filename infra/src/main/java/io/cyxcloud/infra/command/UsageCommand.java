@@ -15,7 +15,6 @@ import io.cyxcloud.infra.roles.RootCredentials;
 import io.cyxcloud.infra.usage.Statements;
 import io.cyxcloud.infra.usage.core.Agreement;
 import io.cyxcloud.infra.usage.core.ClosedDays;
-import io.cyxcloud.infra.usage.core.Days;
 import io.cyxcloud.infra.usage.core.Statement;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -26,7 +25,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -94,9 +92,7 @@ public final class UsageCommand implements Callable<Integer> {
         Statements all = new Statements(kafka);
         List<Statement> statements = new ArrayList<>(all.read(inMonth).statements());
         if (open) {
-            all.open(System.currentTimeMillis()).stream()
-                    .filter(statement -> inMonth.test(statement.day()))
-                    .forEach(statements::add);
+            statements.addAll(all.open(YearMonth.parse(prefix), System.currentTimeMillis()));
         }
         Map<String, String> names = userNames(kafka);
         List<UsageReport.Line> lines = UsageReport.lines(statements, wanted(names));
@@ -171,14 +167,14 @@ public final class UsageCommand implements Callable<Integer> {
     int close(@Mixin BrokerOptions broker) throws InterruptedException, IOException {
         Statements statements = new Statements(BrokerLink.access(broker.awaited("usage")));
         long nowMs = System.currentTimeMillis();
-        Optional<Days> due = statements.due(nowMs);
-        if (due.isEmpty()) {
+        if (statements.due(nowMs).isEmpty()) {
             print("every day that is over is closed\n");
             return 0;
         }
-        for (Statement closed : statements.close(due.get(), nowMs)) {
-            print(closed.day() + " closed: " + closed.lines().size() + " accounts\n");
-        }
+        statements.closeDue(
+                nowMs,
+                closed ->
+                        print(closed.day() + " closed: " + closed.lines().size() + " accounts\n"));
         return 0;
     }
 

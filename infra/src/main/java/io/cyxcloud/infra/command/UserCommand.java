@@ -93,8 +93,17 @@ public final class UserCommand {
     int quota(
             @Mixin UserOptions users,
             @Parameters(paramLabel = "NAME", description = "The user.") String name,
-            @Mixin QuotaOptions options)
+            @Mixin QuotaOptions options,
+            @Option(
+                            names = "--buckets",
+                            paramLabel = "N",
+                            description =
+                                    "Buckets that the user may own; 0 for the default, gateway.bucketsPerUserMax.")
+                    @Nullable Long buckets)
             throws InterruptedException, IOException {
+        if (buckets != null && buckets < 0) {
+            throw new OperatorException("--buckets " + buckets + ": expected 0 or more");
+        }
         UserRow user =
                 users.inRegistry(registry -> {
                     UserRow before =
@@ -103,7 +112,14 @@ public final class UserCommand {
                                     .findFirst()
                                     .orElseThrow(() ->
                                             new OperatorException("there is no user " + name));
-                    Quota quota = options.of(before.quota());
+                    Quota stored = options.of(before.quota());
+                    Quota quota =
+                            buckets == null
+                                    ? stored
+                                    : new Quota(
+                                            stored.sizeBytesMax(),
+                                            stored.objectCountMax(),
+                                            buckets);
                     return quota.equals(before.quota())
                             ? before
                             : UserOptions.done(
@@ -114,7 +130,13 @@ public final class UserCommand {
                                             quota,
                                             System.currentTimeMillis()));
                 });
-        print("%s: %s".formatted(name, QuotaOptions.text(user.quota())));
+        long limit = user.quota().bucketCountMax();
+        print(
+                "%s: %s; bucket limit: %s"
+                        .formatted(
+                                name,
+                                QuotaOptions.text(user.quota()),
+                                limit == 0 ? "default" : Long.toString(limit)));
         return 0;
     }
 

@@ -276,6 +276,10 @@ public record CyxConfig(
                     @Default("0")
                     @Range(min = 0, max = 1_000_000)
                     int requestsPerKeyMax,
+            @Doc("buckets that a user may own, unless the user's quota names a number; 0: no limit")
+                    @Default("10000")
+                    @Range(min = 0, max = 1_000_000_000)
+                    int bucketsPerUserMax,
             @Doc("whether each request is written to cyx.access-log") @Default("true")
                     boolean accessLog,
             @Doc(

@@ -11,6 +11,8 @@ import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.query.ListQuery;
 import io.cyxcloud.events.query.ListedObject;
 import io.cyxcloud.events.query.ListedVersion;
+import io.cyxcloud.events.query.MetadataAnswer.BucketsAnswer;
+import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.ObjectPage;
 import io.cyxcloud.events.query.VersionPage;
 import io.cyxcloud.events.query.VersionsQuery;
@@ -19,7 +21,6 @@ import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.placement.client.Metadata;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,6 @@ final class Browser {
     static final int KEYS_MAX = 200;
     static final int VERSIONS_MAX = 100;
     static final int CHUNKS_MAX = 64;
-    private static final int STREAMS_SHOWN_MAX = 1_000;
 
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
@@ -43,15 +43,14 @@ final class Browser {
         this.metadata = metadata;
     }
 
-    /** All buckets, up to a bound, by name. */
-    ObjectNode buckets() {
-        List<BucketRow> rows = metadata.buckets();
+    /** One page of the buckets whose names start with {@code prefix} and follow {@code after}. */
+    ObjectNode buckets(String prefix, String after) {
+        BucketsAnswer page = metadata.buckets(new FindBuckets(prefix, after, null, BUCKETS_MAX));
         ObjectNode json = JSON.objectNode();
-        json.put("truncated", rows.size() > BUCKETS_MAX);
+        json.put("truncated", page.truncated())
+                .put("next", page.truncated() ? page.rows().getLast().name() : "");
         ArrayNode buckets = json.putArray("buckets");
-        for (BucketRow row : rows.stream().limit(BUCKETS_MAX).toList()) {
-            buckets.add(bucket(row));
-        }
+        page.rows().forEach(row -> buckets.add(bucket(row)));
         return json;
     }
 
@@ -107,7 +106,13 @@ final class Browser {
         return metadata.bucket(bucket)
                 .map(row -> {
                     ObjectRow found = metadata.find(row.bucket(), key, version).row();
-                    return object(row, key, found, versions(row, key), streamIndex, chunk);
+                    ArrayNode versions = versions(row, key);
+                    boolean truncated = versions.size() > VERSIONS_MAX;
+                    if (truncated) {
+                        versions.remove(VERSIONS_MAX);
+                    }
+                    return object(row, key, found, versions, streamIndex, chunk)
+                            .put("versionsTruncated", truncated);
                 });
     }
 
@@ -150,10 +155,12 @@ final class Browser {
         return json;
     }
 
+    /** The newest versions of a key; one more than is shown, if there are more. */
     private ArrayNode versions(BucketRow row, String key) {
         ArrayNode json = JSON.arrayNode();
         VersionPage page =
-                metadata.versions(new VersionsQuery(row.bucket(), key, "", "", null, VERSIONS_MAX));
+                metadata.versions(
+                        new VersionsQuery(row.bucket(), key, "", "", null, VERSIONS_MAX + 1));
         for (ListedVersion one : page.entries()) {
             if (one.key().equals(key)) { // its versions come before those of longer keys
                 json.addObject()
@@ -190,7 +197,7 @@ final class Browser {
         ObjectNode json = JSON.objectNode();
         json.put("kind", "streams").put("streamIndex", streamIndex).put("firstChunk", firstChunk);
         ArrayNode streams = json.putArray("streams");
-        for (StreamManifest one : body.streams().stream().limit(STREAMS_SHOWN_MAX).toList()) {
+        for (StreamManifest one : body.streams()) {
             streams.addObject()
                     .put("id", one.stream().value().toString())
                     .put("chunks", one.chunkCount())

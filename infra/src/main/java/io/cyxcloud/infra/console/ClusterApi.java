@@ -79,9 +79,14 @@ public final class ClusterApi implements ConsoleApi {
                     Optional.of(asOf.isPresent() ? past.status(asOf.getAsLong()) : pulse.status());
             case "/series" -> Optional.of(pulse.series());
             case "/topics" -> Optional.of(topics());
-            case "/buckets" ->
-                    Optional.of(
-                            asOf.isPresent() ? past.buckets(asOf.getAsLong()) : browser.buckets());
+            case "/buckets" -> {
+                String prefix = parameters.getOrDefault("prefix", "");
+                String after = parameters.getOrDefault("after", "");
+                yield Optional.of(
+                        asOf.isPresent()
+                                ? past.buckets(asOf.getAsLong(), prefix, after)
+                                : browser.buckets(prefix, after));
+            }
             case "/objects" ->
                     browser.objects(
                                     required(parameters, "bucket"),

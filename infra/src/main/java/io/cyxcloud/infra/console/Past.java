@@ -4,7 +4,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cyxcloud.events.bucket.BucketEvent;
-import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.events.query.MetadataAnswer.BucketsAnswer;
+import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.infra.console.core.PastBuckets;
@@ -53,18 +54,35 @@ final class Past {
         return json;
     }
 
-    /** The buckets that there were then, by name, up to the bound of the present ones. */
-    ObjectNode buckets(long timeMs) {
-        List<BucketRow> rows = metadata.buckets(); // first: the events have what comes after them
+    /**
+     * One page of the buckets that existed at a time (Unix ms), sorted by name. It covers the names
+     * of one page of today's buckets, so it may be short or empty although more pages follow.
+     */
+    ObjectNode buckets(long timeMs, String prefix, String after) {
+        // read first: the events then include every change after this page
+        BucketsAnswer page =
+                metadata.buckets(new FindBuckets(prefix, after, null, Browser.BUCKETS_MAX));
+        String last = page.truncated() ? page.rows().getLast().name() : "";
         List<BucketEvent> since = new ArrayList<>();
         log.between(
                 Topics.BUCKET_EVENTS,
                 timeMs + 1,
                 System.currentTimeMillis(),
-                (_, _, event) -> since.add(event));
-        List<PastBuckets.Bucket> found = PastBuckets.before(rows, since);
+                (_, _, event) -> {
+                    String name = event.name();
+                    if (name.startsWith(prefix)
+                            && name.compareTo(after) > 0
+                            && (last.isEmpty() || name.compareTo(last) <= 0)) {
+                        since.add(event);
+                    }
+                });
+        List<PastBuckets.Bucket> found = PastBuckets.before(page.rows(), since);
         ObjectNode json = JsonNodeFactory.instance.objectNode();
-        json.put("truncated", found.size() > Browser.BUCKETS_MAX);
+        String next =
+                found.size() > Browser.BUCKETS_MAX
+                        ? found.get(Browser.BUCKETS_MAX - 1).name()
+                        : last;
+        json.put("truncated", !next.isEmpty()).put("next", next);
         ArrayNode buckets = json.putArray("buckets");
         for (PastBuckets.Bucket one : found.stream().limit(Browser.BUCKETS_MAX).toList()) {
             buckets.add(

@@ -200,7 +200,7 @@ final class GatewayRole {
         long endNs = System.nanoTime() + max.toNanos();
         while (true) {
             try {
-                metadata.buckets();
+                var _ = metadata.bucket(NO_BUCKET);
                 return;
             } catch (MetadataUnavailableException e) {
                 if (System.nanoTime() - endNs > 0) {
@@ -239,7 +239,8 @@ final class GatewayRole {
                 tls(config.gateway()),
                 config.gateway().customerKeysInClear(),
                 config.placement().lifecycleDay().toMillis(),
-                NotificationsRole.targets(config.notifications()).keySet());
+                NotificationsRole.targets(config.notifications()).keySet(),
+                config.gateway().bucketsPerUserMax());
     }
 
     private static WebIdentities webIdentities(CyxConfig.Gateway config) {

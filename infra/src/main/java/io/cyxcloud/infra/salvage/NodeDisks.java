@@ -29,28 +29,31 @@ import io.cyxcloud.shardstore.protocol.ShardRange;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
+import java.nio.file.FileVisitOption;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * The disks of nodes that do not run, each opened as its node opens it, and read as the data path
  * reads nodes. Thread-safe.
  */
 final class NodeDisks implements ShardTransport, AutoCloseable {
-    /** A node's folder has its disks' at most this far below it. */
-    private static final int DEPTH_MAX = 3;
-
     private static final int READS_MAX = 16;
     private static final Duration NEVER = Duration.ofDays(365);
 
@@ -71,7 +74,7 @@ final class NodeDisks implements ShardTransport, AutoCloseable {
         NodeDisks disks = new NodeDisks();
         try {
             for (Path folder : folders) {
-                for (Path disk : below(folder)) {
+                for (Path disk : below(folder, says)) {
                     disks.add(disk, says);
                 }
             }
@@ -85,15 +88,38 @@ final class NodeDisks implements ShardTransport, AutoCloseable {
         }
     }
 
-    private static List<Path> below(Path folder) throws IOException {
+    /** All disk directories under a directory, at any depth. Unreadable ones are reported. */
+    static List<Path> below(Path folder, Consumer<String> says) throws IOException {
         if (!Files.isDirectory(folder)) {
             throw new OperatorException(folder + " is no folder");
         }
-        try (Stream<Path> tree = Files.walk(folder, DEPTH_MAX)) {
-            return tree.filter(path -> Files.isDirectory(path.resolve("segments")))
-                    .sorted()
-                    .toList();
-        }
+        List<Path> disks = new ArrayList<>();
+        Files.walkFileTree(
+                folder,
+                EnumSet.of(FileVisitOption.FOLLOW_LINKS),
+                Integer.MAX_VALUE,
+                new SimpleFileVisitor<>() {
+                    private final Set<Path> seen = new HashSet<>();
+
+                    @Override
+                    public FileVisitResult preVisitDirectory(Path path, BasicFileAttributes unused)
+                            throws IOException {
+                        if (!seen.add(path.toRealPath())) {
+                            return FileVisitResult.SKIP_SUBTREE; // reached through a second link
+                        }
+                        if (Files.isDirectory(path.resolve("segments"))) {
+                            disks.add(path);
+                        }
+                        return FileVisitResult.CONTINUE;
+                    }
+
+                    @Override
+                    public FileVisitResult visitFileFailed(Path path, IOException failure) {
+                        says.accept("not searched for disks: " + failure);
+                        return FileVisitResult.CONTINUE;
+                    }
+                });
+        return disks.stream().sorted().toList();
     }
 
     private void add(Path folder, Consumer<String> says) {

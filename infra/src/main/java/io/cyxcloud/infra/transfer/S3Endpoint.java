@@ -24,6 +24,7 @@ import software.amazon.awssdk.services.s3.S3AsyncClient;
 import software.amazon.awssdk.services.s3.model.Bucket;
 import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListBucketsResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
@@ -35,6 +36,7 @@ public final class S3Endpoint implements AutoCloseable {
     /** The most that S3 deletes in one request. */
     public static final int DELETED_AT_ONCE = 1_000;
 
+    private static final int BUCKETS_PER_PAGE = 10_000;
     private static final int CONNECTIONS_MAX = 128;
     private static final int CLOSE_MS_MAX = 5_000;
 
@@ -102,8 +104,18 @@ public final class S3Endpoint implements AutoCloseable {
         return client;
     }
 
-    public List<Bucket> buckets() {
-        return answerSoon(client.listBuckets()).buckets();
+    /** Passes every bucket of the caller to the sink, one page at a time. */
+    public void buckets(Consumer<Bucket> sink) {
+        String next = null;
+        do {
+            String token = next;
+            ListBucketsResponse page =
+                    answerSoon(
+                            client.listBuckets(list ->
+                                    list.maxBuckets(BUCKETS_PER_PAGE).continuationToken(token)));
+            page.buckets().forEach(sink);
+            next = page.continuationToken();
+        } while (next != null && !next.isEmpty());
     }
 
     /**

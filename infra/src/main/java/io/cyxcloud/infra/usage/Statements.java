@@ -17,11 +17,13 @@ import io.cyxcloud.infra.usage.core.ClosedDays;
 import io.cyxcloud.infra.usage.core.Days;
 import io.cyxcloud.infra.usage.core.Statement;
 import java.io.IOException;
+import java.time.YearMonth;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -54,7 +56,7 @@ public final class Statements {
         return days;
     }
 
-    /** The days that are over and not closed; nothing when there are none. */
+    /** The oldest days that are over and not closed, at most 62; empty if there are none. */
     public Optional<Days> due(long nowMs) {
         Day last = Day.of(nowMs - SETTLED_MS).plus(-1);
         return firstOpen()
@@ -91,6 +93,13 @@ public final class Statements {
         return derived.statements();
     }
 
+    /** Closes every day that is due, in batches, and passes each statement to the sink. */
+    public void closeDue(long nowMs, Consumer<Statement> sink) throws IOException {
+        for (Optional<Days> due = due(nowMs); due.isPresent(); due = due(nowMs)) {
+            close(due.get(), nowMs).forEach(sink);
+        }
+    }
+
     private static void append(EventLog log, Stream<? extends UsageEvent> events) {
         CompletableFuture.allOf(
                         events.map(event ->
@@ -109,13 +118,19 @@ public final class Statements {
                 .getFirst();
     }
 
-    /** What the last days come to that no statement closes yet, up to now. */
-    public List<Statement> open(long nowMs) throws IOException {
+    /** Provisional statements for the days of a month (UTC) that are not closed, up to now. */
+    public List<Statement> open(YearMonth month, long nowMs) throws IOException {
         Day today = Day.of(nowMs);
-        Day first = firstOpen().filter(day -> day.compareTo(today) < 0).orElse(today);
-        Day earliest = today.plus(1 - DAYS_MAX);
-        return log.derive(new Days(first.compareTo(earliest) < 0 ? earliest : first, nowMs), null)
-                .statements();
+        Day firstOpen = firstOpen().filter(day -> day.compareTo(today) < 0).orElse(today);
+        long beginMs = Math.max(firstOpen.beginMs(), beginMs(month));
+        long endMs = Math.min(nowMs, beginMs(month.plusMonths(1)));
+        return beginMs < endMs
+                ? log.derive(new Days(Day.of(beginMs), endMs), null).statements()
+                : List.of();
+    }
+
+    private static long beginMs(YearMonth month) {
+        return month.atDay(1).toEpochDay() * Day.LENGTH_MS;
     }
 
     private Optional<Day> firstOpen() {

@@ -30,7 +30,7 @@ function route() {
   const pages = {
     '': () => overview(place, showState),
     events: () => events(place),
-    buckets: () => buckets(place),
+    buckets: () => buckets(place, rest[0] || ''),
     objects: () => objects(place, rest[0], rest[1] || ''),
     object: () => object(place, rest[0], rest[1], rest[2]),
     users: () => users(place),

@@ -27,13 +27,14 @@ export function events(main) {
   const said = el('span', {class: 'quiet-text', role: 'status'}, 'connecting');
   const topic = el('select', {id: 'f-topic', onchange: connect}, el('option', {value: ''}, 'all but heartbeats, access log'));
   const node = el('select', {id: 'f-node', onchange: connect}, el('option', {value: ''}, 'any'));
-  const bucket = el('select', {id: 'f-bucket', onchange: connect}, el('option', {value: ''}, 'any'));
+  const suggestions = el('datalist', {id: 'f-buckets'}); // the first page only: any name can be typed
+  const bucket = el('input', {id: 'f-bucket', type: 'search', list: 'f-buckets', placeholder: 'any, or type a name', onchange: connect});
   const pause = el('button', {type: 'button', title: 'p', onclick: toggle}, 'Pause');
   const clear = el('button', {type: 'button', onclick: () => { rows.replaceChildren(); waiting = []; seen = 0; }}, 'Clear');
   main.replaceChildren(card('Events',
     el('div', {class: 'filters'},
       el('label', {for: 'f-topic'}, 'Topic ', topic), el('label', {for: 'f-node'}, 'Node ', node),
-      el('label', {for: 'f-bucket'}, 'Bucket ', bucket), pause, clear, said), rows));
+      el('label', {for: 'f-bucket'}, 'Bucket ', bucket), suggestions, pause, clear, said), rows));
 
   function row(event) {
     const details = el('details', {});
@@ -97,7 +98,7 @@ export function events(main) {
       const [topics, status, buckets] = await Promise.all([ask('topics'), ask('status'), ask('buckets')]);
       topics.topics.forEach(one => topic.append(el('option', {value: one.name, title: one.about}, one.name.slice(4))));
       (status.nodes || []).forEach(one => node.append(el('option', {value: one.id}, one.id)));
-      buckets.buckets.forEach(one => bucket.append(el('option', {value: one.name}, one.name)));
+      buckets.buckets.forEach(one => suggestions.append(el('option', {value: one.name})));
     } catch (failure) {
       main.append(problem(failure));
     }

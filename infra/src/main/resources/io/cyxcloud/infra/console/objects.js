@@ -8,17 +8,31 @@ function table(names, rows) {
     el('thead', {}, el('tr', {}, names.map(name => el('th', {scope: 'col'}, name)))), el('tbody', {}, rows)));
 }
 
-export async function buckets(main) {
+export async function buckets(main, prefix) {
+  const list = table(['Name', 'Owner', 'Versioning', 'Object lock', 'Created', 'State'], []);
+  const body = list.querySelector('tbody');
+  const more = el('button', {type: 'button'}, 'More');
+  const search = el('input', {type: 'search', placeholder: 'Prefix', value: prefix, 'aria-label': 'Prefix of bucket names'});
+  search.addEventListener('change', () => { location.hash = link('buckets', search.value); });
+  let after = '';
+  async function page() {
+    let found;
+    do { // a page of the past is empty if all of its buckets were created later
+      found = await askThen('buckets', {prefix, after});
+      after = found.next;
+    } while (found.truncated && !found.buckets.length);
+    body.append(...found.buckets.map(one => one.deletedMs ? el('tr', {},
+      el('td', {}, one.name), el('td', {colspan: 5, class: 'quiet-text'}, 'deleted since: ' + time(one.deletedMs))) : el('tr', {},
+      el('td', {}, el('a', {href: link('objects', one.name, '')}, one.name)),
+      el('td', {}, one.owner), el('td', {}, one.versioning.toLowerCase()),
+      el('td', {}, one.objectLock ? 'on' : 'off'), el('td', {}, time(one.createdMs)), el('td', {}, one.state.toLowerCase()))));
+    more.hidden = !found.truncated;
+  }
+  more.addEventListener('click', () => page().catch(failure => main.append(problem(failure))));
   try {
-    const found = await askThen('buckets');
-    main.replaceChildren(card('Buckets', found.buckets.length
-      ? table(['Name', 'Owner', 'Versioning', 'Object lock', 'Created', 'State'], found.buckets.map(one => one.deletedMs ? el('tr', {},
-        el('td', {}, one.name), el('td', {colspan: 5, class: 'quiet-text'}, 'deleted since: ' + time(one.deletedMs))) : el('tr', {},
-        el('td', {}, el('a', {href: link('objects', one.name, '')}, one.name)),
-        el('td', {}, one.owner), el('td', {}, one.versioning.toLowerCase()),
-        el('td', {}, one.objectLock ? 'on' : 'off'), el('td', {}, time(one.createdMs)), el('td', {}, one.state.toLowerCase()))))
-      : el('p', {class: 'quiet-text'}, 'There are no buckets.'),
-    found.truncated ? el('p', {class: 'quiet-text'}, 'There are more: only the first 1,000 are shown.') : null));
+    await page();
+    main.replaceChildren(card('Buckets', el('div', {class: 'row'}, search), body.children.length ? list
+      : el('p', {class: 'quiet-text'}, prefix ? 'No bucket name starts with this prefix.' : 'There are no buckets.'), more));
   } catch (failure) {
     main.replaceChildren(problem(failure));
   }
@@ -98,7 +112,9 @@ export async function object(main, bucket, key, version) {
     if (found.versions.length) parts.push(card('Versions', table(['Version', 'Size', 'Modified', ''], found.versions.map(one => el('tr', {},
       el('td', {class: 'mono'}, one.deleteMarker ? one.id : el('a', {href: link('object', bucket, key, one.id)}, one.id)),
       el('td', {}, one.deleteMarker ? 'delete marker' : bytes(one.sizeBytes)), el('td', {}, time(one.modifiedMs)),
-      el('td', {}, one.latest ? 'current' : ''))))));
+      el('td', {}, one.latest ? 'current' : '')))),
+    found.versionsTruncated ? el('p', {class: 'quiet-text'},
+      `Only the newest ${found.versions.length} versions are shown. ListObjectVersions returns all of them.`) : null));
     if (found.body) parts.push(where(found.body, parameters));
     main.replaceChildren(...parts);
   } catch (failure) {

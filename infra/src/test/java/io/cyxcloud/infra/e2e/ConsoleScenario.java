@@ -114,7 +114,7 @@ final class ConsoleScenario {
                 });
     }
 
-    private void signIn(HttpClient client) throws IOException, InterruptedException {
+    void signIn(HttpClient client) throws IOException, InterruptedException {
         String pair =
                 JSON.createObjectNode()
                         .put("accessKey", cluster.roles().credentials().accessKey())
@@ -133,8 +133,7 @@ final class ConsoleScenario {
         cookie = set.substring(0, set.indexOf(';'));
     }
 
-    private JsonNode ask(HttpClient client, String question)
-            throws IOException, InterruptedException {
+    JsonNode ask(HttpClient client, String question) throws IOException, InterruptedException {
         var answer = client.send(request(question).build(), BodyHandlers.ofString());
         assertThat(answer.statusCode()).as(question + ": " + answer.body()).isEqualTo(200);
         return JSON.readTree(answer.body());

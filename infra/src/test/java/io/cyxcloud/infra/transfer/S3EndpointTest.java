@@ -1,7 +1,7 @@
 package io.cyxcloud.infra.transfer;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.cyxcloud.infra.OperatorException;
 import java.io.IOException;
@@ -40,7 +40,7 @@ class S3EndpointTest {
                         Duration.ofSeconds(2),
                         () -> {});
         Thread answering = Thread.ofVirtual().start(this::answerOnce);
-        assertThat(endpoint.buckets()).isEmpty();
+        endpoint.buckets(bucket -> fail("unexpected " + bucket));
         answering.join();
     }
 

@@ -93,7 +93,7 @@ final class MetadataCluster implements AutoCloseable {
                 new QueryEndpoint(
                         config.placement().host(), cluster.ports().placements().getFirst());
         Metadata metadata = RemoteMetadata.connect(List.of(endpoint), tls, log, CALL_MAX);
-        awaitAnswer(metadata::buckets);
+        awaitAnswer(() -> metadata.bucket("readiness"));
         return new MetadataCluster(cluster, config.placement().dataDir(), log, metadata);
     }
 

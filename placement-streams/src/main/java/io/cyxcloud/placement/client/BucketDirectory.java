@@ -2,13 +2,10 @@ package io.cyxcloud.placement.client;
 
 import io.cyxcloud.events.memory.BoundedMaps;
 import io.cyxcloud.events.query.MetadataAnswer.BucketAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.BucketsAnswer;
 import io.cyxcloud.events.query.MetadataQuery.FindBucket;
-import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.value.BucketId;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -42,7 +39,11 @@ final class BucketDirectory {
 
     Optional<BucketRow> resolve(String name, Deadline deadline) {
         BucketRow cached = byName.get(name);
-        return cached == null ? find(name, deadline) : Optional.of(cached);
+        if (cached == null) {
+            return find(name, deadline);
+        }
+        byId.put(cached.bucket(), cached); // a bucket in use must stay in both caches
+        return Optional.of(cached);
     }
 
     Optional<BucketRow> find(String name, Deadline deadline) {
@@ -53,16 +54,19 @@ final class BucketDirectory {
         return row;
     }
 
-    List<BucketRow> findAll(Deadline deadline) {
-        return asker.ask(new FindBuckets(""), BucketsAnswer.class, deadline).rows();
-    }
-
     /**
      * The bucket that has the name now under which this one was known: itself, another, none.
      * Another owner's is none: whoever may use the one may not use the other.
+     *
+     * @throws MetadataUnavailableException if the bucket may have been evicted since the caller
+     *     resolved it; a retry resolves it again
      */
     Optional<BucketRow> successor(BucketId bucket, Deadline deadline) {
         BucketRow known = byId.get(bucket);
+        if (known == null && byId.size() >= BUCKETS_CACHED_MAX) {
+            throw new MetadataUnavailableException(
+                    "bucket " + bucket + " left the cache during the request; retry");
+        }
         return known == null
                 ? Optional.empty()
                 : find(known.name(), deadline)

@@ -8,7 +8,9 @@ import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.query.BucketReply;
 import io.cyxcloud.events.query.ListQuery;
+import io.cyxcloud.events.query.MetadataAnswer.BucketsAnswer;
 import io.cyxcloud.events.query.MetadataAnswer.HeldShardsAnswer;
+import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.ObjectPage;
 import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.query.PartPage;
@@ -29,6 +31,7 @@ import io.cyxcloud.events.value.VersionName;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,8 +56,29 @@ public interface Metadata extends AutoCloseable {
      */
     Optional<BucketRow> resolve(String name);
 
-    /** All buckets, by name. */
-    List<BucketRow> buckets();
+    /** One page of buckets, sorted by name. Its cost does not depend on other owners' buckets. */
+    BucketsAnswer buckets(FindBuckets query);
+
+    /**
+     * All pages from {@code first} on, each fetched when the stream reaches it and within a
+     * deadline of its own. A bucket that exists during the whole iteration appears exactly once.
+     *
+     * @param first its page size must be at least 1
+     */
+    default Stream<List<BucketRow>> bucketPages(FindBuckets first) {
+        if (first.countMax() == 0) {
+            throw new IllegalArgumentException("a page size of 0 makes no progress");
+        }
+        BucketsAnswer end = new BucketsAnswer(List.of(), false, 0);
+        return Stream.iterate(
+                        buckets(first),
+                        page -> !page.rows().isEmpty(),
+                        page ->
+                                page.truncated()
+                                        ? buckets(first.pageAfter(page.rows().getLast().name()))
+                                        : end)
+                .map(BucketsAnswer::rows);
+    }
 
     /**
      * Appends the command and waits for its outcome. Versioning and object lock hold when this

@@ -13,6 +13,7 @@ import io.cyxcloud.events.query.BucketReply.BucketRejected;
 import io.cyxcloud.events.query.ListQuery;
 import io.cyxcloud.events.query.ListedObject;
 import io.cyxcloud.events.query.MetadataAnswer;
+import io.cyxcloud.events.query.MetadataAnswer.BucketsAnswer;
 import io.cyxcloud.events.query.MetadataAnswer.ChunksAnswer;
 import io.cyxcloud.events.query.MetadataAnswer.HeldShardsAnswer;
 import io.cyxcloud.events.query.MetadataAnswer.HistoryAnswer;
@@ -24,6 +25,7 @@ import io.cyxcloud.events.query.MetadataAnswer.StoredSizeAnswer;
 import io.cyxcloud.events.query.MetadataAnswer.UploadPageAnswer;
 import io.cyxcloud.events.query.MetadataAnswer.VersionPageAnswer;
 import io.cyxcloud.events.query.MetadataQuery;
+import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.MetadataQuery.FindChunks;
 import io.cyxcloud.events.query.MetadataQuery.FindHeldShards;
 import io.cyxcloud.events.query.MetadataQuery.FindHistory;
@@ -128,8 +130,8 @@ public final class RoutedMetadata implements Metadata {
     }
 
     @Override
-    public List<BucketRow> buckets() {
-        return buckets.findAll(Deadline.in(deadline));
+    public BucketsAnswer buckets(FindBuckets query) {
+        return asker.ask(query, BucketsAnswer.class, Deadline.in(deadline));
     }
 
     @Override
@@ -229,7 +231,8 @@ public final class RoutedMetadata implements Metadata {
                                     answer.marker(),
                                     answer.versioned(),
                                     answer.expiry(),
-                                    answer.erasedMs()),
+                                    answer.erasedMs(),
+                                    answer.latestTags()),
                             answer.sealedBy());
                 });
     }

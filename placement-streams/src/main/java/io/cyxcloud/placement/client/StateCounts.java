@@ -88,14 +88,16 @@ public final class StateCounts implements AutoCloseable {
     }
 
     /**
-     * All buckets.
+     * The number of buckets in the cluster.
      *
      * @throws MetadataUnavailableException when they are not told within the deadline
      */
-    public int buckets() {
-        return asker.ask(new FindBuckets(""), BucketsAnswer.class, Deadline.in(deadline))
-                .rows()
-                .size();
+    public long buckets() {
+        return asker.ask(
+                        new FindBuckets("", "", null, 0),
+                        BucketsAnswer.class,
+                        Deadline.in(deadline))
+                .totalCount();
     }
 
     /**

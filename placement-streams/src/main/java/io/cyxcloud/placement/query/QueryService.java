@@ -7,7 +7,6 @@ import io.cyxcloud.events.query.MetadataAnswer;
 import io.cyxcloud.events.query.MetadataAnswer.AlertsAnswer;
 import io.cyxcloud.events.query.MetadataAnswer.BucketAnswer;
 import io.cyxcloud.events.query.MetadataAnswer.BucketOutcomeAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.BucketsAnswer;
 import io.cyxcloud.events.query.MetadataAnswer.ChunkCountsAnswer;
 import io.cyxcloud.events.query.MetadataAnswer.ChunksAnswer;
 import io.cyxcloud.events.query.MetadataAnswer.DigestAnswer;
@@ -304,9 +303,9 @@ public final class QueryService implements MetadataRoute {
                 awaitEnd(view.open(), Topics.BUCKET_COMMANDS, wait);
                 yield bucket(view, find);
             }
-            case FindBuckets(String prefix) -> {
+            case FindBuckets find -> {
                 awaitEnd(view.open(), Topics.BUCKET_COMMANDS, wait);
-                yield new BucketsAnswer(view.buckets(prefix));
+                yield view.buckets(find);
             }
             case FindSetting find -> {
                 awaitEnd(view.open(), Topics.BUCKET_COMMANDS, wait);
@@ -452,7 +451,15 @@ public final class QueryService implements MetadataRoute {
                 view,
                 find.timeMs(),
                 new ObjectAnswer(
-                        row, seal, null, versioned, null, find.timeMs() < erasedMs ? erasedMs : 0));
+                        row,
+                        seal,
+                        null,
+                        versioned,
+                        null,
+                        find.timeMs() < erasedMs ? erasedMs : 0,
+                        row == null
+                                ? List.of()
+                                : view.latestTags(find.bucket(), find.key(), row, find.timeMs())));
     }
 
     private static MetadataAnswer asOf(ObjectView view, ListObjectsAsOf list) {

@@ -73,7 +73,8 @@ final class BucketProcessor implements Processor<byte[], byte[], OutKey, byte[]>
             RecordMetadata at,
             boolean tells) {
         Decision<BucketEvent, BucketReply> decision =
-                BucketDecider.decide(tables.bucket(command.name()), command);
+                BucketDecider.decide(
+                        tables.bucket(command.name()), tables.ownedCount(command), command);
         view.open()
                 .write(() -> {
                     decision.events().forEach(tables::store);

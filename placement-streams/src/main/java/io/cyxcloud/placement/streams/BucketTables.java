@@ -1,5 +1,7 @@
 package io.cyxcloud.placement.streams;
 
+import io.cyxcloud.events.bucket.BucketCommand;
+import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.bucket.BucketEvent;
 import io.cyxcloud.events.bucket.BucketEvent.BucketConfigured;
 import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
@@ -10,11 +12,14 @@ import io.cyxcloud.events.bucket.BucketEvent.BucketRulesAnnounced;
 import io.cyxcloud.events.bucket.BucketEvent.BucketRulesChanged;
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.query.MetadataAnswer.BucketsAnswer;
+import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.state.SettingRow;
 import io.cyxcloud.placement.core.bucket.BucketFold;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -24,9 +29,11 @@ final class BucketTables {
     private static final AvroCodec<SettingRow> SETTING = AvroCodec.strict(SettingRow.class);
 
     private final Rows rows;
+    private final BucketIndex index;
 
     BucketTables(Rows rows) {
         this.rows = rows;
+        this.index = new BucketIndex(rows);
     }
 
     @Nullable BucketRow bucket(String name) {
@@ -37,29 +44,30 @@ final class BucketTables {
         return rows.find(SETTING, StoreKeys.setting(name, setting));
     }
 
-    /** Buckets whose name begins so, by name; the first of them. */
-    List<BucketRow> buckets(String prefix, int bucketsMax) {
-        List<BucketRow> found = new ArrayList<>();
-        rows.scan(
-                StoreKeys.bucket(prefix),
-                StoreKeys.after(StoreKeys.bucket(prefix)),
-                (_, row) -> {
-                    found.add(BUCKET.decode(row));
-                    return found.size() < bucketsMax;
-                });
-        return found;
+    BucketsAnswer buckets(FindBuckets query) {
+        return index.page(query);
+    }
+
+    /** For a CreateBucket, the number of buckets that its owner has; otherwise 0. */
+    long ownedCount(BucketCommand command) {
+        return command instanceof CreateBucket create ? index.count(create.owner()) : 0;
     }
 
     /** Folds an event into the rows of its bucket. */
     void store(BucketEvent event) {
         Bytes key = StoreKeys.bucket(event.name());
-        BucketFold.apply(bucket(event.name()), event)
+        BucketRow before = bucket(event.name());
+        index.build();
+        BucketFold.apply(before, event)
                 .ifPresentOrElse(row -> rows.put(BUCKET, key, row), () -> rows.drop(key));
         switch (event) {
             case BucketConfigured configured -> storeSetting(configured);
-            case BucketDeleted deleted -> dropSettings(deleted.name());
-            case BucketCreated _,
-                    BucketDeletionBegun _,
+            case BucketCreated created -> index.add(created.owner(), created.name());
+            case BucketDeleted deleted -> {
+                index.remove(Objects.requireNonNull(before).owner(), deleted.name());
+                dropSettings(deleted.name());
+            }
+            case BucketDeletionBegun _,
                     BucketDeletionCancelled _,
                     BucketRulesChanged _,
                     BucketRulesAnnounced _ -> {}

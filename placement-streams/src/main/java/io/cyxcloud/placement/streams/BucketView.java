@@ -2,6 +2,8 @@ package io.cyxcloud.placement.streams;
 
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.query.BucketReply;
+import io.cyxcloud.events.query.MetadataAnswer.BucketsAnswer;
+import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.state.SettingRow;
@@ -13,9 +15,6 @@ import org.jspecify.annotations.Nullable;
  * Reads of the bucket partition. Thread-safe; each throws {@link NotServedException} once closed.
  */
 public final class BucketView {
-    /** Buckets in one answer. */
-    static final int BUCKETS_MAX = 10_000;
-
     private final OpenPartition<BucketReply> open;
     private final BucketTables tables;
     private final DigestTaker digests;
@@ -49,8 +48,8 @@ public final class BucketView {
         return open.read(() -> tables.setting(name, setting));
     }
 
-    /** Buckets whose name begins so, by name; the first 10,000. */
-    public List<BucketRow> buckets(String prefix) {
-        return open.read(() -> tables.buckets(prefix, BUCKETS_MAX));
+    /** One page of buckets, sorted by name. */
+    public BucketsAnswer buckets(FindBuckets query) {
+        return open.read(() -> tables.buckets(query));
     }
 }

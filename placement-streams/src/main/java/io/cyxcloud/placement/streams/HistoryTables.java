@@ -61,6 +61,26 @@ final class HistoryTables {
         return found[0] == null || found[0].sinceMs() > timeMs ? null : found[0];
     }
 
+    /**
+     * The version of {@code past}, which was current at {@code timeMs} (Unix ms), as it was just
+     * before it was overwritten or deleted. Reads one row per change of that version.
+     */
+    ObjectRow lastState(BucketId bucket, String key, ObjectRow past, long timeMs) {
+        ObjectRow[] last = {past};
+        rows.scan(
+                StoreKeys.historyAfter(bucket, key, timeMs),
+                StoreKeys.after(StoreKeys.historyOfKey(bucket, key)),
+                (_, bytes) -> {
+                    ObjectRow row = VersionTables.OBJECT.decode(bytes);
+                    boolean sameVersion = row.id().equals(past.id());
+                    if (sameVersion) {
+                        last[0] = row;
+                    }
+                    return sameVersion;
+                });
+        return last[0];
+    }
+
     byte @Nullable [] bytes(BucketId bucket, String key, VersionId version) {
         return rows.findBytes(StoreKeys.pastBytes(bucket, key, version));
     }

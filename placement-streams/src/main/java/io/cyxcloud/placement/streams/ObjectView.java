@@ -25,6 +25,7 @@ import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.placement.core.lifecycle.Expirations;
 import io.cyxcloud.placement.core.listing.Listing;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,6 +109,15 @@ public final class ObjectView {
     /** The object that was current at a time of the log, Unix ms; with an inline body's bytes. */
     public @Nullable ObjectRow objectAsOf(BucketId bucket, String key, long timeMs) {
         return open.readTogether(() -> tables.versions().findAsOf(bucket, key, timeMs));
+    }
+
+    /**
+     * The tag sets that a read of {@code past} as of {@code timeMs} (Unix ms) must satisfy besides
+     * its own: the latest tags of that version, and those of the key's current object.
+     */
+    public List<Map<String, String>> latestTags(
+            BucketId bucket, String key, ObjectRow past, long timeMs) {
+        return open.readTogether(() -> tables.versions().latestTags(bucket, key, past, timeMs));
     }
 
     /** When something of the key was erased last, by the log's time, Unix ms; 0 for never. */

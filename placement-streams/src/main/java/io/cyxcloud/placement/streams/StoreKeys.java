@@ -25,6 +25,8 @@ import org.apache.kafka.common.utils.Bytes;
  * 0x00 0x7f                                       offset up to which the events of a store that
  *                                                 was lost are in the log
  * 'A'                                             how the last operators' orders were answered
+ * 'B'  escaped-owner name                         index of buckets by owner; no value
+ * 'C'  [escaped-owner]                            number of buckets of the owner, or of the cluster
  * 'E'  kind name                                  policies, groups, roles; kind: U, G, R or P
  * 'L'  bucket(16)                                 the bucket's lifecycle
  * 'N'  bucket(16)                                 whom the bucket notifies
@@ -98,6 +100,18 @@ final class StoreKeys {
 
     static Bytes bucket(String name) {
         return new Builder('b').text(name).key();
+    }
+
+    static Bytes ownedBucket(String owner, String name) {
+        return new Builder('B').escaped(owner).text(name).key();
+    }
+
+    static Bytes bucketCount() {
+        return table('C');
+    }
+
+    static Bytes bucketCount(String owner) {
+        return new Builder('C').escaped(owner).key();
     }
 
     static Bytes user(String name) {

@@ -7,14 +7,11 @@ import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.BucketId;
 import java.util.Collection;
-import java.util.List;
-import java.util.function.Function;
-import org.apache.kafka.common.utils.Bytes;
 
 /**
  * How much of each bucket a partition has. It follows from the rows of versions and parts, and is
- * kept beside them, since there may be too many to be counted whenever a quota is looked at. Those
- * of a bucket are counted once, when its first change comes: older software left no sum.
+ * kept beside them, since there may be too many to be counted whenever a quota is looked at. A
+ * bucket without a row has nothing in this partition.
  */
 final class StoredSizes {
     private static final AvroCodec<StoredSize> SIZE = AvroCodec.strict(StoredSize.class);
@@ -27,7 +24,7 @@ final class StoredSizes {
 
     StoredSize of(BucketId bucket) {
         StoredSize known = rows.find(SIZE, StoreKeys.storedSize(bucket));
-        return known == null ? counted(bucket) : known;
+        return known == null ? StoredSize.NONE : known;
     }
 
     /** To be called before the rows change. */
@@ -53,28 +50,5 @@ final class StoredSizes {
             bytes += part.sizeBytes();
         }
         return new StoredSize(0, bytes);
-    }
-
-    private StoredSize counted(BucketId bucket) {
-        return sum(bucket, 'o', row -> ofVersions(List.of(VersionTables.OBJECT.decode(row))))
-                .plus(
-                        sum(
-                                bucket,
-                                'v',
-                                row -> ofVersions(List.of(VersionTables.VERSION.decode(row)))))
-                .plus(sum(bucket, 'p', row -> ofParts(List.of(ObjectTables.PART.decode(row)))));
-    }
-
-    private StoredSize sum(BucketId bucket, char table, Function<byte[], StoredSize> size) {
-        StoredSize[] sum = {StoredSize.NONE};
-        Bytes prefix = StoreKeys.ofBucket(table, bucket);
-        rows.scan(
-                prefix,
-                StoreKeys.after(prefix),
-                (_, row) -> {
-                    sum[0] = sum[0].plus(size.apply(row));
-                    return true;
-                });
-        return sum[0];
     }
 }

@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -188,6 +189,25 @@ final class VersionTables {
         return sealed == null // the version is still there, behind another
                 ? withBytes(bucket, key, past)
                 : past.withVersion(past.version().withBody(with(inline, sealed)));
+    }
+
+    /** See {@link ObjectView#latestTags}. Sets equal to that of {@code past} are omitted. */
+    List<Map<String, String>> latestTags(BucketId bucket, String key, ObjectRow past, long timeMs) {
+        ObjectRow current = current(bucket, key);
+        ObjectRow latest;
+        if (current != null && current.id().equals(past.id())) {
+            latest = current;
+        } else if (older(bucket, key, past.sequence()) instanceof ObjectRow kept
+                && kept.id().equals(past.id())) {
+            latest = kept;
+        } else {
+            latest = history.lastState(bucket, key, past, timeMs);
+        }
+        return Stream.concat(Stream.of(latest), Stream.ofNullable(current))
+                .map(row -> row.version().tags())
+                .filter(tags -> !tags.equals(past.version().tags()))
+                .distinct()
+                .toList();
     }
 
     /** Where the null version is, when it is not the current one. */

@@ -56,7 +56,9 @@ class AnswersTest {
 
         @Override
         public @Nullable MetadataAnswer atHand(MetadataQuery query) {
-            return query.equals(new FindBucket("known")) ? new BucketsAnswer(List.of()) : null;
+            return query.equals(new FindBucket("known"))
+                    ? new BucketsAnswer(List.of(), false, 0)
+                    : null;
         }
 
         @Override
@@ -111,7 +113,7 @@ class AnswersTest {
 
         end(waits.remove());
 
-        assertThat(answer).isCompletedWithValue(new BucketsAnswer(List.of()));
+        assertThat(answer).isCompletedWithValue(new BucketsAnswer(List.of(), false, 0));
     }
 
     @Test

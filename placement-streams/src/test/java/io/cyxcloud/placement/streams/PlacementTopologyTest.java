@@ -47,6 +47,7 @@ import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.query.HeldShard;
 import io.cyxcloud.events.query.MetadataAnswer.HeldShardsAnswer;
 import io.cyxcloud.events.query.MetadataAnswer.UnavailableAnswer;
+import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.MetadataQuery.FindHeldShards;
 import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.events.query.ObjectReply.ObjectWritten;
@@ -282,7 +283,7 @@ class PlacementTopologyTest {
                 Topics.BUCKET_COMMANDS,
                 RecordKeys.ofText("b"),
                 new CreateBucket(Given.command(1), "b", Given.BUCKET, "me", "", 5));
-        assertThat(served.bucket(0).buckets("")).hasSize(1);
+        assertThat(served.bucket(0).buckets(new FindBuckets("", "", null, 10)).rows()).hasSize(1);
         assertThat(requireNonNull(served.bucket(0).bucket("b")).bucket()).isEqualTo(Given.BUCKET);
         assertThat(read(Topics.BUCKET_EVENTS)).singleElement().isInstanceOf(BucketCreated.class);
     }

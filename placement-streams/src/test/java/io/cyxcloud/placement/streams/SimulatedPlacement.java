@@ -132,7 +132,9 @@ public final class SimulatedPlacement implements CommandLog, LogEnds {
 
     private synchronized long apply(BucketCommand command) {
         BucketTables tables = new BucketTables(bucketRows);
-        var decision = BucketDecider.decide(tables.bucket(command.name()), command);
+        var decision =
+                BucketDecider.decide(
+                        tables.bucket(command.name()), tables.ownedCount(command), command);
         decision.events().forEach(tables::store);
         return publish(buckets.open(), bucketRows, decision.reply());
     }

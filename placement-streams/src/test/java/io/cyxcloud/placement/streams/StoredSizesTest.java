@@ -47,15 +47,13 @@ class StoredSizesTest {
     }
 
     @Test
-    void whatOlderSoftwareDidNotSumUpIsCounted() {
+    void sizesFollowCommitsAndDeletes() {
+        assertHolds(0, 0);
         apply(commit(1, "a"));
         apply(commit(2, "b"));
-        new Rows(store).drop(StoreKeys.storedSize(Given.BUCKET));
         assertHolds(2, 20);
-        apply(commit(3, "c"));
-        assertHolds(3, 30);
         apply(new DeleteObject(Given.command(4), Given.BUCKET, "a", new Always(), 1));
-        assertHolds(2, 20);
+        assertHolds(1, 10);
     }
 
     private static CommitObject commit(long content, String key) {

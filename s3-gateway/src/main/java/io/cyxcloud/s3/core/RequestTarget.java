@@ -5,6 +5,7 @@ import java.util.regex.Pattern;
 /** A request's path and query as they may be kept: whoever reads them cannot send them again. */
 public final class RequestTarget {
     private static final int CHARS_MAX = 1_024;
+    private static final String CUT = "...[truncated]";
     private static final Pattern SECRETS =
             Pattern.compile(
                     "((?:X-Amz-Signature|X-Amz-Security-Token|Signature)=)[^&]*",
@@ -12,10 +13,15 @@ public final class RequestTarget {
 
     private RequestTarget() {}
 
-    /** Without signatures and tokens, and cut. */
+    /** Without signatures and tokens, and shortened to 1,024 characters. */
     public static String kept(String target) {
         String kept =
                 target.indexOf('?') < 0 ? target : SECRETS.matcher(target).replaceAll("$1...");
-        return kept.length() <= CHARS_MAX ? kept : kept.substring(0, CHARS_MAX);
+        return shortened(kept, CHARS_MAX);
+    }
+
+    /** Text of at most {@code charsMax} characters for the access log; a cut is marked. */
+    public static String shortened(String text, int charsMax) {
+        return text.length() <= charsMax ? text : text.substring(0, charsMax - CUT.length()) + CUT;
     }
 }

@@ -2,6 +2,7 @@ package io.cyxcloud.s3.handlers;
 
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.s3.core.IsoTime;
+import io.cyxcloud.s3.core.RequestHead;
 import io.cyxcloud.s3.core.S3Error;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
@@ -19,6 +20,10 @@ final class AsOf {
     private static final Pattern POSITION = Pattern.compile("[0-9]{1,9}@[0-9]{1,18}");
 
     private AsOf() {}
+
+    static boolean isRequested(RequestHead head) {
+        return head.headers().has(HEADER) || head.query().has(PARAMETER);
+    }
 
     /**
      * Unix ms; nothing for the present.

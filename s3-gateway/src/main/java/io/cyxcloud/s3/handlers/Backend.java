@@ -30,6 +30,7 @@ import java.util.function.Supplier;
  * @param customerKeysInClear whether clients may send keys of theirs over a network without TLS
  * @param lifecycleDayMs how long a day of new lifecycles takes
  * @param notificationTargets whom buckets can notify, by name
+ * @param bucketsPerUserMax the bucket limit of users whose quota names none; 0 for no limit
  */
 public record Backend(
         Metadata metadata,
@@ -44,7 +45,8 @@ public record Backend(
         Credentials credentials,
         boolean customerKeysInClear,
         long lifecycleDayMs,
-        Set<String> notificationTargets) {
+        Set<String> notificationTargets,
+        int bucketsPerUserMax) {
     /** The same where another key wraps the data keys of bodies. */
     Backend with(KeyChoice choice) {
         return on(metadata, writer.with(choice), reader.with(choice), inline.with(choice));
@@ -78,7 +80,8 @@ public record Backend(
                 credentials,
                 customerKeysInClear,
                 lifecycleDayMs,
-                notificationTargets);
+                notificationTargets,
+                bucketsPerUserMax);
     }
 
     /** The endpoint's own. */

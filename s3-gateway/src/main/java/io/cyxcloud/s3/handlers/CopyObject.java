@@ -41,7 +41,7 @@ final class CopyObject implements OperationHandler {
         WriteExtras extras = WriteExtras.of(call);
         if (!isReplaced(call, "x-amz-tagging-directive")) {
             if (!from.tags().isEmpty()) {
-                call.requireTagsCopied(source);
+                call.requireTagsCopied(source, from.tags());
             }
             extras = extras.withTags(from.tags());
         }

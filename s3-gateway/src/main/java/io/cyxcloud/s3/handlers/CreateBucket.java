@@ -57,7 +57,8 @@ final class CreateBucket implements OperationHandler {
                                         owner,
                                         location,
                                         backend.nowMs().getAsLong(),
-                                        locked));
+                                        locked,
+                                        bucketLimit(call)));
         switch (reply) {
             case BucketReply.BucketRejected rejected ->
                     answerRejected(call, name, rejected, new Asked(location, locked, asked, list));
@@ -71,6 +72,15 @@ final class CreateBucket implements OperationHandler {
             }
         }
         return new Reply.Empty(200, Map.of("Location", "/" + name));
+    }
+
+    /** The most buckets that the caller may own; 0 for no limit, as for the root key. */
+    private static long bucketLimit(S3Call call) {
+        if (call.caller().root()) {
+            return 0;
+        }
+        long own = call.backend().credentials().quota(call.caller().ownerId()).bucketCountMax();
+        return own > 0 ? own : call.backend().bucketsPerUserMax();
     }
 
     /** Returns when the bucket is the caller's already, and that is fine. */

@@ -98,6 +98,10 @@ public final class Failures {
                     S3Error.INVALID_REQUEST.failure("Bucket is missing Object Lock Configuration");
             case INVALID_BUCKET_STATE -> S3Error.INVALID_BUCKET_STATE.failure(detail);
             case BUCKET_EXISTS -> S3Error.BUCKET_ALREADY_EXISTS.failure();
+            case TOO_MANY_BUCKETS ->
+                    S3Error.TOO_MANY_BUCKETS.failure(
+                            detail
+                                    + " Delete a bucket, or ask the operator to raise the limit (cyxcloud user quota --buckets).");
             case NO_SUCH_BUCKET -> S3Error.NO_SUCH_BUCKET.failure();
             case BUCKET_NOT_EMPTY -> S3Error.BUCKET_NOT_EMPTY.failure();
             case DELETION_SUPERSEDED -> S3Error.OPERATION_ABORTED.failure();

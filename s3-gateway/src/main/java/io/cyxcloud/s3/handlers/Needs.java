@@ -5,9 +5,11 @@ import io.cyxcloud.s3.core.LockGrammar;
 import io.cyxcloud.s3.core.Operation;
 import io.cyxcloud.s3.core.RequestHead;
 import io.cyxcloud.s3.core.S3Error;
+import io.cyxcloud.s3.core.acl.AclHeaders;
 import io.cyxcloud.s3.core.policy.Action;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,12 +56,17 @@ final class Needs {
         return switch (operation) {
             // they are about no bucket that there is: whoever is somebody may, unless denied
             case LIST_BUCKETS -> all(Action.LIST_ALL_MY_BUCKETS);
-            case CREATE_BUCKET -> all(Action.CREATE_BUCKET);
+            case CREATE_BUCKET -> created();
             // each key, or the object in the form, is asked for on its own
             case DELETE_OBJECTS, POST_OBJECT -> List.of();
             case HEAD_BUCKET -> all(Action.LIST_BUCKET);
             case LIST_OBJECTS, LIST_OBJECTS_V2 ->
-                    all(isOfThePast() ? Action.LIST_BUCKET_VERSIONS : Action.LIST_BUCKET);
+                    AsOf.isRequested(head)
+                            ? all(
+                                    Action.LIST_BUCKET,
+                                    Action.LIST_BUCKET_VERSIONS,
+                                    Action.LIST_BUCKET_AS_OF)
+                            : all(Action.LIST_BUCKET);
             case LIST_OBJECT_VERSIONS -> all(Action.LIST_BUCKET_VERSIONS);
             case LIST_MULTIPART_UPLOADS -> all(Action.LIST_BUCKET_MULTIPART_UPLOADS);
             case DELETE_BUCKET -> all(Action.DELETE_BUCKET);
@@ -125,24 +132,29 @@ final class Needs {
             case UPLOAD_PART, UPLOAD_PART_COPY -> all(Action.PUT_OBJECT);
             case ABORT_MULTIPART_UPLOAD -> onceFound(Action.ABORT_MULTIPART_UPLOAD);
             case LIST_PARTS -> onceFound(Action.LIST_MULTIPART_UPLOAD_PARTS);
-            case GET_OBJECT, HEAD_OBJECT ->
-                    onceFound(byVersion(Action.GET_OBJECT, Action.GET_OBJECT_VERSION));
+            case GET_OBJECT, HEAD_OBJECT -> read(Action.GET_OBJECT, Action.GET_OBJECT_VERSION);
             case DELETE_OBJECT -> deleted();
-            case GET_OBJECT_ACL ->
-                    onceFound(byVersion(Action.GET_OBJECT_ACL, Action.GET_OBJECT_VERSION_ACL));
+            case GET_OBJECT_ACL -> read(Action.GET_OBJECT_ACL, Action.GET_OBJECT_VERSION_ACL);
             case PUT_OBJECT_ACL ->
                     onceFound(byVersion(Action.PUT_OBJECT_ACL, Action.PUT_OBJECT_VERSION_ACL));
             case GET_OBJECT_ATTRIBUTES ->
-                    onceFound(
-                            byVersion(Action.GET_OBJECT, Action.GET_OBJECT_VERSION),
-                            byVersion(
-                                    Action.GET_OBJECT_ATTRIBUTES,
-                                    Action.GET_OBJECT_VERSION_ATTRIBUTES));
-            case OBJECT_TAGGING -> onceFound(tagging());
+                    Stream.concat(
+                                    read(Action.GET_OBJECT, Action.GET_OBJECT_VERSION).stream(),
+                                    read(
+                                            Action.GET_OBJECT_ATTRIBUTES,
+                                            Action.GET_OBJECT_VERSION_ATTRIBUTES)
+                                            .stream())
+                            .distinct()
+                            .toList();
+            case OBJECT_TAGGING -> tagging();
             case OBJECT_RETENTION ->
-                    bypassing(byMethod(Action.GET_OBJECT_RETENTION, Action.PUT_OBJECT_RETENTION));
+                    head.method().equals("GET")
+                            ? read(Action.GET_OBJECT_RETENTION, Action.GET_OBJECT_RETENTION)
+                            : bypassing(Action.PUT_OBJECT_RETENTION);
             case OBJECT_LEGAL_HOLD ->
-                    all(byMethod(Action.GET_OBJECT_LEGAL_HOLD, Action.PUT_OBJECT_LEGAL_HOLD));
+                    head.method().equals("GET")
+                            ? read(Action.GET_OBJECT_LEGAL_HOLD, Action.GET_OBJECT_LEGAL_HOLD)
+                            : all(Action.PUT_OBJECT_LEGAL_HOLD);
         };
     }
 
@@ -164,10 +176,40 @@ final class Needs {
         return all(actions).stream().map(Need::judgedOnceFound).toList();
     }
 
+    /**
+     * A read of an object. An as-of read can return the current object as well as an old version,
+     * so it needs both actions, and the action for reading history.
+     */
+    private List<Need> read(Action current, Action version) {
+        return AsOf.isRequested(head)
+                ? onceFound(current, version, Action.GET_OBJECT_AS_OF)
+                : onceFound(byVersion(current, version));
+    }
+
+    /** CreateBucket, and the actions for the settings that its headers request. */
+    private List<Need> created() {
+        Headers headers = head.headers();
+        List<Need> needs = all(Action.CREATE_BUCKET);
+        if (AclHeaders.areGiven(headers) && !AclHeaders.isPrivate(headers)) {
+            needs.addAll(all(Action.PUT_BUCKET_ACL));
+        }
+        if ("true".equalsIgnoreCase(headers.first("x-amz-bucket-object-lock-enabled"))) {
+            needs.addAll(
+                    all(Action.PUT_BUCKET_OBJECT_LOCK_CONFIGURATION, Action.PUT_BUCKET_VERSIONING));
+        }
+        if (headers.has("x-amz-object-ownership")) {
+            needs.addAll(all(Action.PUT_BUCKET_OWNERSHIP_CONTROLS));
+        }
+        return needs;
+    }
+
     /** A write with what its headers add to the object. */
     private List<Need> written(Action write) {
         Headers headers = head.headers();
         List<Need> needs = all(write);
+        if (AclHeaders.areGiven(headers)) {
+            needs.addAll(all(Action.PUT_OBJECT_ACL));
+        }
         if (headers.has("x-amz-tagging")) {
             needs.addAll(all(Action.PUT_OBJECT_TAGGING));
         }
@@ -205,22 +247,22 @@ final class Needs {
         return head.method().equals("GET") ? get : put;
     }
 
-    /** A version that is not current is another matter, also when a read's time names it. */
     private Action byVersion(Action current, Action version) {
-        boolean reads = head.method().equals("GET") || head.method().equals("HEAD");
-        return head.query().has("versionId") || (reads && isOfThePast()) ? version : current;
+        return head.query().has("versionId") ? version : current;
     }
 
-    private boolean isOfThePast() {
-        return head.headers().has(AsOf.HEADER) || head.query().has(AsOf.PARAMETER);
-    }
-
-    private Action tagging() {
+    private List<Need> tagging() {
         return switch (head.method()) {
-            case "GET" -> byVersion(Action.GET_OBJECT_TAGGING, Action.GET_OBJECT_VERSION_TAGGING);
-            case "PUT" -> byVersion(Action.PUT_OBJECT_TAGGING, Action.PUT_OBJECT_VERSION_TAGGING);
+            case "GET" -> read(Action.GET_OBJECT_TAGGING, Action.GET_OBJECT_VERSION_TAGGING);
+            case "PUT" ->
+                    onceFound(
+                            byVersion(
+                                    Action.PUT_OBJECT_TAGGING, Action.PUT_OBJECT_VERSION_TAGGING));
             default ->
-                    byVersion(Action.DELETE_OBJECT_TAGGING, Action.DELETE_OBJECT_VERSION_TAGGING);
+                    onceFound(
+                            byVersion(
+                                    Action.DELETE_OBJECT_TAGGING,
+                                    Action.DELETE_OBJECT_VERSION_TAGGING));
         };
     }
 

@@ -13,6 +13,7 @@ import io.cyxcloud.s3.core.ObjectHeaders;
 import io.cyxcloud.s3.core.Preconditions;
 import io.cyxcloud.s3.core.S3Error;
 import io.cyxcloud.s3.core.lifecycle.LifecycleText;
+import io.cyxcloud.s3.core.policy.Action;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -41,6 +42,9 @@ final class ObjectReads {
                         : VersionParameter.find(
                                 call, call.bucket(), call.key(), VersionParameter.of(call.query()));
         call.requireFound(found.row().version(), asOf.isPresent());
+        for (Map<String, String> tags : found.latestTags()) {
+            call.requireFound(found.row().version().withTags(tags), true);
+        }
         return found;
     }
 
@@ -88,21 +92,28 @@ final class ObjectReads {
             headers.put("x-amz-storage-class", version.storageClass());
         }
         headers.putAll(key.answer());
-        extras(version, headers);
+        extras(call, found, headers);
         override(call, headers);
         return ranged(call, version, headers, key);
     }
 
-    private static void extras(ObjectVersion version, Map<String, String> headers) {
-        if (!version.tags().isEmpty()) {
+    /** As in S3, each header is sent only if the caller may read that part of the object. */
+    private static void extras(
+            S3Call call, VersionParameter.Found found, Map<String, String> headers) {
+        ObjectVersion version = found.row().version();
+        Action tagging =
+                call.query().has("versionId")
+                        ? Action.GET_OBJECT_VERSION_TAGGING
+                        : Action.GET_OBJECT_TAGGING;
+        if (!version.tags().isEmpty() && call.allows(tagging, found)) {
             headers.put("x-amz-tagging-count", Integer.toString(version.tags().size()));
         }
         Retention retention = version.retention();
-        if (retention != null) {
+        if (retention != null && call.allows(Action.GET_OBJECT_RETENTION, found)) {
             headers.put(LockGrammar.MODE_HEADER, retention.mode().name());
             headers.put(LockGrammar.UNTIL_HEADER, IsoTime.format(retention.untilMs()));
         }
-        if (version.legalHold()) {
+        if (version.legalHold() && call.allows(Action.GET_OBJECT_LEGAL_HOLD, found)) {
             headers.put(LockGrammar.HOLD_HEADER, "ON");
         }
     }

@@ -1,8 +1,10 @@
 package io.cyxcloud.s3.handlers;
 
+import io.cyxcloud.events.identity.IdentityLimits;
+import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
+import io.cyxcloud.events.query.MetadataQuery.FindStoredSize;
 import io.cyxcloud.events.query.StoredSize;
 import io.cyxcloud.events.state.BucketRow;
-import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.placement.client.Metadata;
 import io.cyxcloud.placement.client.QuotaDocument;
@@ -15,12 +17,12 @@ import java.util.List;
  */
 final class Quotas {
     private static final int BUCKETS_MAX = 10_000;
-    private static final int OWNERS_MAX = 1_000;
 
     private final Metadata metadata;
     private final Credentials credentials;
     private final Remembered<Room> ofBuckets = new Remembered<>(BUCKETS_MAX);
-    private final Remembered<Room> ofOwners = new Remembered<>(OWNERS_MAX);
+    private final SharedLoads<Room> ofOwners =
+            new SharedLoads<>(IdentityLimits.USERS_MAX, Remembered.TIME, System::nanoTime);
 
     Quotas(Metadata metadata, Credentials credentials) {
         this.metadata = metadata;
@@ -36,8 +38,8 @@ final class Quotas {
         ofBuckets.of(bucket, () -> room(bucket)).take(more);
         String owner = bucket.owner();
         Quota together = credentials.quota(owner);
-        if (!together.equals(Quota.NONE)) {
-            ofOwners.of(owner, owner, () -> room(owner, together)).take(more);
+        if (together.limitsStorage()) {
+            ofOwners.of(owner, () -> room(owner, together)).take(more);
         }
     }
 
@@ -51,11 +53,10 @@ final class Quotas {
     }
 
     private Room room(String owner, Quota quota) {
-        List<BucketId> owned =
-                metadata.buckets().stream()
-                        .filter(bucket -> bucket.owner().equals(owner))
-                        .map(BucketRow::bucket)
-                        .toList();
-        return new Room("All buckets of the owner together", quota, metadata.size(owned));
+        StoredSize stored =
+                metadata.bucketPages(new FindBuckets("", "", owner, FindStoredSize.BUCKETS_MAX))
+                        .map(page -> metadata.size(page.stream().map(BucketRow::bucket).toList()))
+                        .reduce(StoredSize.NONE, StoredSize::plus);
+        return new Room("All buckets of the owner together", quota, stored);
     }
 }

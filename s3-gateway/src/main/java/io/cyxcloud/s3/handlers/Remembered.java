@@ -2,6 +2,7 @@ package io.cyxcloud.s3.handlers;
 
 import io.cyxcloud.events.memory.BoundedMaps;
 import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.events.value.BucketId;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -11,7 +12,7 @@ final class Remembered<T> {
     /** So long a change through another gateway may go unnoticed. */
     static final Duration TIME = Duration.ofSeconds(2);
 
-    private record Known<T>(Object identity, T value, long untilNs) {}
+    private record Known<T>(BucketId identity, T value, long untilNs) {}
 
     private final Map<String, Known<T>> known; // guarded by itself
 
@@ -26,15 +27,8 @@ final class Remembered<T> {
 
     /** What holds for a bucket now, or held within the last {@link #TIME}. */
     T of(BucketRow bucket, Supplier<T> read) {
-        return of(bucket.name(), bucket.bucket(), read);
-    }
-
-    /**
-     * The same of something else.
-     *
-     * @param identity of what has the name now: it may be another's by then
-     */
-    T of(String name, Object identity, Supplier<T> read) {
+        String name = bucket.name();
+        BucketId identity = bucket.bucket();
         long nowNs = System.nanoTime(); // before it is read: a change after that is noticed in time
         synchronized (known) {
             Known<T> before = known.get(name);

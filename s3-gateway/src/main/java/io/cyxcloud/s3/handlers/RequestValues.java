@@ -37,6 +37,7 @@ record RequestValues(RequestHead head, Requester requester, Peer peer, long nowM
             EnumSet.of(
                     Action.LIST_BUCKET,
                     Action.LIST_BUCKET_VERSIONS,
+                    Action.LIST_BUCKET_AS_OF,
                     Action.LIST_BUCKET_MULTIPART_UPLOADS);
 
     /** Heed what headers say of an object or of who may use it. */
@@ -49,7 +50,8 @@ record RequestValues(RequestHead head, Requester requester, Peer peer, long nowM
                     Action.PUT_OBJECT_LEGAL_HOLD,
                     Action.PUT_OBJECT_ACL,
                     Action.PUT_OBJECT_VERSION_ACL,
-                    Action.PUT_BUCKET_ACL);
+                    Action.PUT_BUCKET_ACL,
+                    Action.CREATE_BUCKET);
 
     @Override
     public @Nullable String find(ConditionKey key, String tag) {

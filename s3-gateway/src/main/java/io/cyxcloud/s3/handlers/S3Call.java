@@ -29,6 +29,7 @@ import io.cyxcloud.s3.core.policy.BucketAcls;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -142,7 +143,18 @@ record S3Call(
         requireFound(found.acl(), found.tags(), past);
     }
 
-    /** The same of an upload. */
+    /** Whether the sender may also perform {@code action} on the object that was found. */
+    boolean allows(Action action, VersionParameter.Found found) {
+        BucketRow row = resolved(bucketName(), EXPECTED_OWNER, needs);
+        Need need = Need.onObject(action, key(), query().first("versionId"));
+        return access.allows(
+                row,
+                Stream.concat(Stream.of(found.row().version().tags()), found.latestTags().stream())
+                        .map(need::found)
+                        .toList());
+    }
+
+    /** Like {@link #requireFound(ObjectVersion, boolean)}, for an upload. */
     void requireFound(ObjectTemplate upload) {
         requireFound(upload.acl(), Map.of(), false);
     }
@@ -194,7 +206,7 @@ record S3Call(
     }
 
     /** Refuses to give the copy the tags of its source, unless both may be done. */
-    void requireTagsCopied(CopySource source) {
+    void requireTagsCopied(CopySource source, Map<String, String> tags) {
         VersionName version = source.version();
         Need read =
                 Need.onObject(
@@ -203,7 +215,7 @@ record S3Call(
                                 : Action.GET_OBJECT_VERSION_TAGGING,
                         source.key(),
                         version == null ? null : version.text());
-        var _ = resolved(source.bucket(), EXPECTED_SOURCE_OWNER, List.of(read));
+        var _ = resolved(source.bucket(), EXPECTED_SOURCE_OWNER, List.of(read.found(tags)));
         require(List.of(Need.onObject(Action.PUT_OBJECT_TAGGING, key(), null)));
     }
 
@@ -269,7 +281,10 @@ record S3Call(
             throw S3Error.NO_SUCH_BUCKET.failure().with("BucketName", name);
         }
         if (!isAllowed(row, expectedOwner, asked)) {
-            throw S3Error.ACCESS_DENIED.failure();
+            throw asked.stream().anyMatch(need -> need.action().readsHistory())
+                    ? S3Error.ACCESS_DENIED.failure(
+                            "Access Denied. An as-of read needs the S3 actions for current objects and for versions, and cyx:GetObjectAsOf or cyx:ListBucketAsOf.")
+                    : S3Error.ACCESS_DENIED.failure();
         }
         return row;
     }

@@ -31,7 +31,7 @@ final class StaleOk {
             throw Parameters.invalid(HEADER, text, "Expected true or false");
         }
         boolean staleOk = text.equals("true");
-        if (staleOk && (headers.has(AsOf.HEADER) || head.query().has(AsOf.PARAMETER))) {
+        if (staleOk && AsOf.isRequested(head)) {
             throw S3Error.INVALID_ARGUMENT.failure(
                     HEADER + " and " + AsOf.HEADER + " cannot be combined");
         }

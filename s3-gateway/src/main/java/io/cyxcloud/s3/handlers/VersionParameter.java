@@ -12,6 +12,7 @@ import io.cyxcloud.s3.core.ObjectNames;
 import io.cyxcloud.s3.core.Query;
 import io.cyxcloud.s3.core.S3Error;
 import io.cyxcloud.s3.core.S3Exception;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +65,8 @@ final class VersionParameter {
     private static Found found(String key, @Nullable VersionName version, FoundVersion found) {
         ObjectRow row = found.row();
         if (row != null) {
-            return new Found(row, found.versioned() ? row.name() : null, found.expiry());
+            return new Found(
+                    row, found.versioned() ? row.name() : null, found.expiry(), found.latestTags());
         }
         MarkerRow marker = found.marker();
         if (marker != null) {
@@ -86,8 +88,13 @@ final class VersionParameter {
      *
      * @param name null when the bucket was never versioned
      * @param expiry when a lifecycle rule lets go of it; null for never, or an older version
+     * @param latestTags further tag sets that an as-of read must be authorized with
      */
-    record Found(ObjectRow row, @Nullable VersionName name, @Nullable Expiry expiry) {
+    record Found(
+            ObjectRow row,
+            @Nullable VersionName name,
+            @Nullable Expiry expiry,
+            List<Map<String, String>> latestTags) {
         /** The header that names it, where there is one. */
         Map<String, String> header() {
             return VersionParameter.header(name);

@@ -133,10 +133,7 @@ final class HttpExchange {
     }
 
     private String userAgent() {
-        String agent = text(request.getHeader("User-Agent"));
-        return agent.length() <= USER_AGENT_CHARS_MAX
-                ? agent
-                : agent.substring(0, USER_AGENT_CHARS_MAX);
+        return RequestTarget.shortened(text(request.getHeader("User-Agent")), USER_AGENT_CHARS_MAX);
     }
 
     private static String text(@Nullable String value) {

@@ -18,7 +18,9 @@ class RequestTargetTest {
 
     @Test
     void whatIsLongIsCut() {
-        assertThat(RequestTarget.kept("/b/" + "k".repeat(2_000))).hasSize(1_024);
+        assertThat(RequestTarget.kept("/b/" + "k".repeat(2_000)))
+                .hasSize(1_024)
+                .endsWith("k...[truncated]");
         assertThat(RequestTarget.kept("/b/k?versions")).isEqualTo("/b/k?versions");
     }
 }

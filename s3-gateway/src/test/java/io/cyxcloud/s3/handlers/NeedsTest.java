@@ -49,11 +49,14 @@ class NeedsTest {
         assertThat(needs(Operation.GET_OBJECT, "GET", "/b/k?versionId=null"))
                 .containsExactly(Action.GET_OBJECT_VERSION);
         assertThat(needs(Operation.GET_OBJECT, "GET", "/b/k?asOf=1"))
-                .containsExactly(Action.GET_OBJECT_VERSION);
+                .containsExactly(
+                        Action.GET_OBJECT, Action.GET_OBJECT_VERSION, Action.GET_OBJECT_AS_OF);
         assertThat(needs(Operation.HEAD_OBJECT, "HEAD", "/b/k", Map.of("x-cyx-as-of", "1")))
-                .containsExactly(Action.GET_OBJECT_VERSION);
+                .containsExactly(
+                        Action.GET_OBJECT, Action.GET_OBJECT_VERSION, Action.GET_OBJECT_AS_OF);
         assertThat(needs(Operation.LIST_OBJECTS_V2, "GET", "/b?list-type=2&asOf=1"))
-                .containsExactly(Action.LIST_BUCKET_VERSIONS);
+                .containsExactly(
+                        Action.LIST_BUCKET, Action.LIST_BUCKET_VERSIONS, Action.LIST_BUCKET_AS_OF);
         assertThat(needs(Operation.DELETE_OBJECT, "DELETE", "/b/k?versionId=x"))
                 .containsExactly(Action.DELETE_OBJECT_VERSION);
         assertThat(needs(Operation.OBJECT_TAGGING, "DELETE", "/b/k?tagging&versionId=x"))

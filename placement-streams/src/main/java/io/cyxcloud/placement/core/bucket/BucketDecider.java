@@ -47,14 +47,21 @@ public final class BucketDecider {
 
     private BucketDecider() {}
 
+    /**
+     * Decides one command.
+     *
+     * @param row the bucket with the command's name; null if there is none
+     * @param ownedCount for a CreateBucket, the number of buckets that its owner has; otherwise
+     *     unused
+     */
     public static Decision<BucketEvent, BucketReply> decide(
-            @Nullable BucketRow row, BucketCommand command) {
+            @Nullable BucketRow row, long ownedCount, BucketCommand command) {
         if (command.name().isEmpty() || command.name().length() > NAME_LENGTH_MAX) {
             return rejected(Rejection.INVALID_ARGUMENT, "a bucket name has 1 to 255 characters");
         }
         if (row == null) {
             return switch (command) {
-                case CreateBucket create -> accepted(null, created(create));
+                case CreateBucket create -> create(create, ownedCount);
                 case BeginBucketDeletion _,
                         FinishBucketDeletion _,
                         CancelBucketDeletion _,
@@ -123,6 +130,15 @@ public final class BucketDecider {
                                             cancel.atMs()))
                             : superseded(row);
         };
+    }
+
+    private static Decision<BucketEvent, BucketReply> create(CreateBucket create, long ownedCount) {
+        long limit = create.ownerBucketsMax();
+        return limit > 0 && ownedCount >= limit
+                ? rejected(
+                        Rejection.TOO_MANY_BUCKETS,
+                        "You own " + ownedCount + " buckets and your limit is " + limit + ".")
+                : accepted(null, created(create));
     }
 
     private static Decision<BucketEvent, BucketReply> configure(

@@ -36,7 +36,7 @@ class BucketDeciderTest {
     private @Nullable BucketRow row;
 
     private BucketReply when(BucketCommand command) {
-        Decision<BucketEvent, BucketReply> decision = BucketDecider.decide(row, command);
+        Decision<BucketEvent, BucketReply> decision = BucketDecider.decide(row, 0, command);
         for (BucketEvent event : decision.events()) {
             row = BucketFold.apply(row, event).orElse(null);
         }

@@ -35,6 +35,12 @@ public final class AclHeaders {
         return headers.has(CANNED) || GRANTS.keySet().stream().anyMatch(headers::has);
     }
 
+    /** Whether the headers request the canned ACL {@code private} and no grants. */
+    public static boolean isPrivate(Headers headers) {
+        return CannedAcl.PRIVATE.equals(headers.first(CANNED))
+                && GRANTS.keySet().stream().noneMatch(headers::has);
+    }
+
     /** Whether an object is given to the owner of its bucket by x-amz-acl. */
     public static boolean giveToBucketOwner(Headers headers) {
         return CannedAcl.BUCKET_OWNER_FULL_CONTROL.equals(headers.first(CANNED));

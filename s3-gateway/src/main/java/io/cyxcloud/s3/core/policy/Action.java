@@ -73,7 +73,14 @@ public enum Action {
     PUT_OBJECT_TAGGING("PutObjectTagging", true),
     PUT_OBJECT_VERSION_ACL("PutObjectVersionAcl", true),
     PUT_OBJECT_VERSION_TAGGING("PutObjectVersionTagging", true),
-    PUT_REPLICATION_CONFIGURATION("PutReplicationConfiguration", false);
+    PUT_REPLICATION_CONFIGURATION("PutReplicationConfiguration", false),
+    /** Reading an object as of a past time. */
+    GET_OBJECT_AS_OF(Action.EXTENSION, "GetObjectAsOf", true),
+    /** Listing a bucket as of a past time. */
+    LIST_BUCKET_AS_OF(Action.EXTENSION, "ListBucketAsOf", false);
+
+    /** The prefix of actions that S3 does not have. No {@code s3:} wildcard matches them. */
+    static final String EXTENSION = "cyx:";
 
     private static final Set<Action> OF_BUCKETS =
             EnumSet.complementOf(EnumSet.of(CREATE_BUCKET, LIST_ALL_MY_BUCKETS));
@@ -82,7 +89,11 @@ public enum Action {
     private final boolean onObject;
 
     Action(String name, boolean onObject) {
-        this.lowerCase = "s3:" + name.toLowerCase(Locale.ROOT);
+        this("s3:", name, onObject);
+    }
+
+    Action(String service, String name, boolean onObject) {
+        this.lowerCase = service + name.toLowerCase(Locale.ROOT);
         this.onObject = onObject;
     }
 
@@ -103,6 +114,11 @@ public enum Action {
         return this == PUT_BUCKET_POLICY
                 || this == GET_BUCKET_POLICY
                 || this == DELETE_BUCKET_POLICY;
+    }
+
+    /** Whether it permits an as-of read. */
+    public boolean readsHistory() {
+        return this == GET_OBJECT_AS_OF || this == LIST_BUCKET_AS_OF;
     }
 
     /** As policies name it, in lower case. */

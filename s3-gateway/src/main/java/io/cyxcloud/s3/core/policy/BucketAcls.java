@@ -38,7 +38,9 @@ public record BucketAcls(
                 switch (action) {
                     case LIST_BUCKET, LIST_BUCKET_VERSIONS, LIST_BUCKET_MULTIPART_UPLOADS ->
                             Permission.READ;
-                    case PUT_OBJECT, DELETE_OBJECT -> Permission.WRITE;
+                    // WRITE covers the ACL of a new object. Changing an existing object's ACL is
+                    // evaluated again once the object is found, without the bucket's ACL.
+                    case PUT_OBJECT, PUT_OBJECT_ACL, DELETE_OBJECT -> Permission.WRITE;
                     case GET_BUCKET_ACL -> Permission.READ_ACP;
                     case PUT_BUCKET_ACL -> Permission.WRITE_ACP;
                     default -> null;

@@ -61,7 +61,18 @@ record Statement(
         return isAbout(action.text());
     }
 
+    /**
+     * An Allow grants a {@code cyx:} action only through an Action that starts with {@code cyx:}.
+     * Policies written for S3 use {@code *} and NotAction without meaning to expose deleted data.
+     */
     private boolean isAbout(String action) {
+        if (allow && action.startsWith(Action.EXTENSION)) {
+            return !inverted.action
+                    && actions.stream()
+                            .anyMatch(named ->
+                                    named.pattern().startsWith(Action.EXTENSION)
+                                            && named.matches(action));
+        }
         return actions.stream().anyMatch(pattern -> pattern.matches(action)) != inverted.action;
     }
 
