@@ -12,6 +12,7 @@ import io.cyxcloud.infra.command.DoctorCommand;
 import io.cyxcloud.infra.command.DrCommand;
 import io.cyxcloud.infra.command.EventsCommand;
 import io.cyxcloud.infra.command.GatewayCommand;
+import io.cyxcloud.infra.command.HistoryCommand;
 import io.cyxcloud.infra.command.InitCommand;
 import io.cyxcloud.infra.command.KeysCommand;
 import io.cyxcloud.infra.command.ListCommand;
@@ -88,6 +89,7 @@ public final class CyxCloud {
                     BucketsCommand.class,
                     InitCommand.class,
                     ObjectsCommand.class,
+                    HistoryCommand.class,
                     ListCommand.class,
                     MakeBucketCommand.class,
                     CopyCommand.class,

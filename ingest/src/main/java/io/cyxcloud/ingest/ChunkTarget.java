@@ -16,6 +16,11 @@ public record ChunkTarget(long mapEpoch, List<NodeInfo> nodes, List<NodeInfo> al
         alternates = List.copyOf(alternates);
     }
 
+    /** How many of the nodes have no space. */
+    public int fullCount() {
+        return (int) nodes.stream().filter(NodeInfo::full).count();
+    }
+
     /** How many shards could be stored with every node that takes shards taking one. */
     public int usableCount() {
         return (int)

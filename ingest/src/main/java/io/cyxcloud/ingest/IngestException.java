@@ -8,6 +8,8 @@ public final class IngestException extends RuntimeException {
     public enum Kind {
         /** A write quorum cannot be had. */
         TOO_FEW_NODES,
+        /** Node disks or the disk of the event log are full; the message names the remedy. */
+        STORAGE_FULL,
         /** The shards of a chunk that answer are not enough to decode it. */
         UNREADABLE,
         /** What was read does not match its authentication tag, and no other copy helps. */
@@ -32,6 +34,15 @@ public final class IngestException extends RuntimeException {
     public IngestException(Kind kind, String message, Throwable cause) {
         super(message, cause);
         this.kind = kind;
+    }
+
+    /** A write failed because {@code fullCount} of the nodes that it needs have no space. */
+    public static IngestException nodesFull(long fullCount) {
+        return new IngestException(
+                Kind.STORAGE_FULL,
+                "The cluster's disks are full: %d storage nodes have no space.".formatted(fullCount)
+                        + " Reads and deletes still work. Delete objects and run 'cyxcloud history"
+                        + " trim' to free their space now, or add capacity.");
     }
 
     public Kind kind() {

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardRedirected;
+import io.cyxcloud.events.chunk.PlacementEvent.StreamAbandoned;
 import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
 import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
 import io.cyxcloud.events.log.LogUnavailableException;
@@ -476,6 +477,19 @@ class DataPathTest {
                 .hasMessage("11 of 14 shards must be stored, only 10 nodes took one");
         cluster.faults.remove(cluster.faults.keySet().iterator().next());
         readsBack(write(body, body.length), body);
+    }
+
+    @Test
+    void aWriteToFullDisksNamesTheRemedyAndAbandonsItsStream() {
+        cluster.someNodes(4).forEach(node -> cluster.faults.put(node.id(), Fault.FULL));
+        byte[] body = body(2 * CHUNK);
+        assertThatThrownBy(() -> write(body, body.length))
+                .isInstanceOfSatisfying(
+                        IngestException.class,
+                        e -> assertThat(e.kind()).isEqualTo(IngestException.Kind.STORAGE_FULL))
+                .hasMessageContainingAll("disks are full", "cyxcloud history trim");
+        assertThat(List.copyOf(cluster.placements))
+                .hasAtLeastOneElementOfType(StreamAbandoned.class);
     }
 
     @Test

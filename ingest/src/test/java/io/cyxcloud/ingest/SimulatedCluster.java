@@ -51,6 +51,8 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
         DOWN,
         /** Every request fails, and the cluster map knows. */
         KNOWN_DOWN,
+        /** Requests fail with DISK_FULL. */
+        FULL,
         /** Requests are answered when {@link #letGo} is called. */
         HANGS
     }
@@ -136,6 +138,9 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
                         Fault fault = faults.get(node.id());
                         if (fault == Fault.DOWN || fault == Fault.KNOWN_DOWN) {
                             throw new ShardException(ShardFailure.UNAVAILABLE, "down");
+                        }
+                        if (fault == Fault.FULL) {
+                            throw new ShardException(ShardFailure.DISK_FULL, "no room");
                         }
                         answer.complete(work.get());
                     } catch (RuntimeException e) {

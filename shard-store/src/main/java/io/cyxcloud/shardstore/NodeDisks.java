@@ -260,7 +260,7 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
         long total = 0;
         for (NodeDisk disk : disks) {
             if (!(disk.engine().health() instanceof EngineHealth.Failed)) {
-                room[open.size()] = disk.engine().roomBytes();
+                room[open.size()] = disk.engine().availableBytes();
                 total += room[open.size()];
                 open.add(disk);
             }
@@ -329,10 +329,16 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
     public EngineHealth health() {
         List<String> reasons = new ArrayList<>(lost.stream().map(LostDisk::reason).toList());
         int failed = 0;
+        // New shards go to the disks that have space, so one full disk does not degrade the node.
+        boolean hasSpace = availableBytes() > 0;
         for (NodeDisk disk : disks) {
             switch (disk.engine().health()) {
                 case EngineHealth.Healthy() -> {}
-                case EngineHealth.Degraded(String reason) -> reasons.add(of(disk, reason));
+                case EngineHealth.Degraded(String reason) -> {
+                    if (!hasSpace || !reason.startsWith(EngineHealth.FULL)) {
+                        reasons.add(of(disk, reason));
+                    }
+                }
                 case EngineHealth.Failed(String reason) -> {
                     failed++;
                     reasons.add(of(disk, reason));
@@ -346,6 +352,10 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
         return failed == disks.size()
                 ? new EngineHealth.Failed(all)
                 : new EngineHealth.Degraded(all);
+    }
+
+    private long availableBytes() {
+        return present().stream().mapToLong(disk -> disk.engine().availableBytes()).sum();
     }
 
     private String of(NodeDisk disk, String reason) {

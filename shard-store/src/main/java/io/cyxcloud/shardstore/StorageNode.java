@@ -228,7 +228,8 @@ public final class StorageNode implements AutoCloseable {
                 report.liveBytes(),
                 gatewayReads.count(),
                 gatewayReads.p99Us(),
-                shards.takeGatewayReadBytes());
+                shards.takeGatewayReadBytes(),
+                report.availableBytes());
     }
 
     /**

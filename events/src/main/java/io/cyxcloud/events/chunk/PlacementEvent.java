@@ -4,6 +4,7 @@ import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.RedundancyScheme;
 import io.cyxcloud.events.value.ShardId;
+import io.cyxcloud.events.value.StreamId;
 import java.util.List;
 
 /**
@@ -93,6 +94,15 @@ public sealed interface PlacementEvent {
                     nodes,
                     placedMs,
                     0);
+        }
+    }
+
+    /** The writer failed and will never commit the stream, so its shards are deleted at once. */
+    record StreamAbandoned(StreamId stream, long atMs) implements PlacementEvent {
+        /** The stream's first chunk; the event applies to all of them. */
+        @Override
+        public ChunkId chunk() {
+            return new ChunkId(stream, 0);
         }
     }
 

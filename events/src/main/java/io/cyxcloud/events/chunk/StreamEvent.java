@@ -65,6 +65,13 @@ public sealed interface StreamEvent {
     }
 
     /**
+     * An object partition has discarded history: streams that it released before the command at
+     * {@code offset}, and no later than {@code beforeMs}, can no longer be read or restored. Goes
+     * to every chunk partition.
+     */
+    record HistoryTrimmed(int partition, long offset, long beforeMs) implements StreamEvent {}
+
+    /**
      * The nodes whose shards do not count at the moment: all of them, so that the newest record
      * says everything. Told when they change, and again from time to time. Goes to every chunk
      * partition.

@@ -23,6 +23,8 @@ import io.cyxcloud.events.value.NodeLocation;
  * @param gatewayReadP99Us 99th percentile of the time that they took on the node, waiting included,
  *     microseconds; 0 without any
  * @param gatewayReadBytes bytes that they were answered with
+ * @param availableBytes bytes that it can store before it is full, by its capacity and its file
+ *     system; -1 if unknown
  */
 public record Heartbeat(
         NodeId node,
@@ -44,7 +46,8 @@ public record Heartbeat(
         long liveBytes,
         long gatewayReadCount,
         long gatewayReadP99Us,
-        long gatewayReadBytes) {
+        long gatewayReadBytes,
+        long availableBytes) {
     /** Of a node without deleted shards that nobody reads. */
     public Heartbeat(
             NodeId node,
@@ -83,7 +86,18 @@ public record Heartbeat(
                 usedBytes,
                 0,
                 0,
-                0);
+                0,
+                -1);
+    }
+
+    /** Whether it has no space for new shards. */
+    public boolean isFull() {
+        return availableBytes == 0;
+    }
+
+    /** Bytes that it can hold: its capacity, or less if its file system is the limit. */
+    public long usableBytes() {
+        return availableBytes < 0 ? capacityBytes : usedBytes + availableBytes;
     }
 
     /** Bytes that deletions will not free: what the node is to be judged by. */

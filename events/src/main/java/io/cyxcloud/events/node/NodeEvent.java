@@ -25,8 +25,17 @@ public sealed interface NodeEvent {
     /** Silent for so long that its shards count as gone. */
     record NodeFailed(NodeId node, String reason, long atMs) implements NodeEvent {}
 
-    /** It answers, but its disk is not sound. */
-    record NodeDegraded(NodeId node, String reason, long atMs) implements NodeEvent {}
+    /**
+     * It answers, but its disk is not sound.
+     *
+     * @param full whether it has no space for shards
+     */
+    record NodeDegraded(NodeId node, String reason, long atMs, boolean full) implements NodeEvent {
+        /** For a node that has space. */
+        public NodeDegraded(NodeId node, String reason, long atMs) {
+            this(node, reason, atMs, false);
+        }
+    }
 
     /** Heartbeats are back, disk sound. */
     record NodeReturned(NodeId node, long atMs) implements NodeEvent {}

@@ -257,6 +257,22 @@ public sealed interface ObjectCommand {
     record UnsealBucket(CommandId commandId, BucketId bucket, DeletionId deletion)
             implements ForBucket {}
 
+    /**
+     * Discards the partition's history except for its most recent part, so that the shards of
+     * objects deleted or overwritten before that are deleted at once. Existing versions are not
+     * affected, and history accumulates again afterwards.
+     *
+     * @param keepMs history to keep, in ms before the log time of this command; not negative
+     * @param by who requested it, for audits
+     */
+    record TrimHistory(CommandId commandId, long keepMs, String by) implements ObjectCommand {
+        public TrimHistory {
+            if (keepMs < 0) {
+                throw new IllegalArgumentException("keepMs " + keepMs + ": expected at least 0");
+            }
+        }
+    }
+
     /** Nothing but the time at which the log took it: for a partition that nobody writes to. */
     record NoteTime(CommandId commandId) implements ObjectCommand {}
 }

@@ -169,9 +169,10 @@ public sealed interface MetadataAnswer {
      * How much of the past a partition keeps.
      *
      * @param logMs the log's time there, Unix ms
-     * @param horizonMs how far back from then it can be read, ms
+     * @param horizonMs how long superseded versions stay readable unless history is trimmed, ms
+     * @param fromMs the earliest time that can be read, Unix ms
      */
-    record HistoryAnswer(long logMs, long horizonMs) implements MetadataAnswer {}
+    record HistoryAnswer(long logMs, long horizonMs, long fromMs) implements MetadataAnswer {}
 
     /** What was asked for lies before the history that is kept, which begins then, Unix ms. */
     record OutOfHistoryAnswer(long fromMs) implements MetadataAnswer {}

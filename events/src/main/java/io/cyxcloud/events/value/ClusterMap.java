@@ -29,6 +29,11 @@ public record ClusterMap(long epoch, List<NodeInfo> nodes, boolean rebalancePaus
         return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
     }
 
+    /** Nodes that serve reads and deletes but have no space for new shards. */
+    public int fullCount() {
+        return (int) nodes.stream().filter(NodeInfo::full).count();
+    }
+
     public int healthyCount() {
         return (int) nodes.stream().filter(node -> node.health().takesShards()).count();
     }

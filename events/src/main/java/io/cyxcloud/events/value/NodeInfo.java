@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param health what is observed of it, under its order
  * @param order what an operator has ordered; null for nothing
+ * @param full whether it is degraded and has no space for shards; it serves reads and deletes
  */
 public record NodeInfo(
         NodeId id,
@@ -14,7 +15,19 @@ public record NodeInfo(
         NodeEndpoint endpoint,
         long capacityBytes,
         NodeHealth health,
-        @Nullable NodeOrder order) {
+        @Nullable NodeOrder order,
+        boolean full) {
+    /** For a node that has space. */
+    public NodeInfo(
+            NodeId id,
+            NodeLocation location,
+            NodeEndpoint endpoint,
+            long capacityBytes,
+            NodeHealth health,
+            @Nullable NodeOrder order) {
+        this(id, location, endpoint, capacityBytes, health, order, false);
+    }
+
     /** Of a node that nothing was ordered about. */
     public NodeInfo(
             NodeId id,

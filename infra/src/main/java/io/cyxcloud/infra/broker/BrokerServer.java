@@ -43,16 +43,21 @@ public final class BrokerServer implements AutoCloseable {
     private static final String CLEAN_SHUTDOWN = ".kafka_cleanshutdown";
 
     private final KafkaRaftServer server;
+    private final BrokerReserve reserve;
 
-    private BrokerServer(KafkaRaftServer server) {
+    private BrokerServer(KafkaRaftServer server, BrokerReserve reserve) {
         this.server = server;
+        this.reserve = reserve;
     }
 
     /** Starts the broker and returns when it takes clients. */
     public static BrokerServer start(CyxConfig.Broker config) {
         Path folder = config.dataDir().toAbsolutePath();
+        BrokerReserve reserve;
         try {
             DurableFiles.createDirectories(folder);
+            reserve = new BrokerReserve(folder);
+            reserve.awaitSpace();
             FolderTree.delete(folder.resolve(FORMAT_STAGING));
             if (!Files.exists(folder.resolve(FORMATTED))) {
                 format(config, folder);
@@ -70,7 +75,8 @@ public final class BrokerServer implements AutoCloseable {
                         KafkaConfig.fromProps(properties(config, folder), false), Time.SYSTEM);
         server.startup();
         LOG.info("broker listens on {}:{}", config.host(), config.port());
-        return new BrokerServer(server);
+        reserve.start();
+        return new BrokerServer(server, reserve);
     }
 
     /** An id for the brokers of a new cluster. */
@@ -86,6 +92,7 @@ public final class BrokerServer implements AutoCloseable {
     /** Stops in order: logs are flushed and marked clean. */
     @Override
     public void close() {
+        reserve.close();
         server.shutdown();
         server.awaitShutdown();
     }

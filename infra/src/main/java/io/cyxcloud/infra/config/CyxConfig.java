@@ -49,6 +49,11 @@ public record CyxConfig(
                     int chunkPartitions,
             @Doc("how long a starting role waits for a broker and for the topics") @Default("60s")
                     Duration waitMax,
+            @Doc(
+                            "new objects are rejected while a broker's disk has less free space;"
+                                    + " 0: a 32nd of the disk, between 32MiB and 512MiB")
+                    @Default("0")
+                    ByteSize diskFreeMin,
             @Doc("further Kafka client properties, such as security.protocol") @Default("")
                     Map<String, String> properties) {}
 
@@ -122,6 +127,9 @@ public record CyxConfig(
                     List<String> dataDirs,
             @Doc("bytes it may store, in equal parts on its disks; 0: what they have") @Default("0")
                     ByteSize capacity,
+            @Doc("new shards are rejected while the file system has less free space")
+                    @Default("64MiB")
+                    ByteSize diskFreeMin,
             @Doc("every shard is read and verified once in this time") @Default("7d")
                     Duration scrubPeriod,
             @Doc("what is on the disks is compared with what metadata knows this often")
@@ -180,6 +188,14 @@ public record CyxConfig(
                     Duration sessionTimeout,
             @Doc("how long the shards of deleted and overwritten objects are kept") @Default("7d")
                     Duration horizon,
+            @Doc(
+                            "trim history automatically while more than a fifth of the nodes are"
+                                    + " at least this many percent full; 0: never")
+                    @Default("0")
+                    @Range(min = 0, max = 100)
+                    int autoTrimPercent,
+            @Doc("the most recent history, which an automatic trim keeps") @Default("1h")
+                    Duration autoTrimKeep,
             @Doc(
                             "shards whose placement never came to the log are deleted after this;"
                                     + " more than any gateway's ingest.lease")

@@ -5,6 +5,7 @@ import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.pki.ClusterAuthority;
 import io.cyxcloud.infra.roles.RoleKind;
+import io.cyxcloud.shardstore.disk.SpaceReserve;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.stream.Stream;
 
 /** The folder of a development cluster, held by one process at a time. */
 public final class DevFolder implements AutoCloseable {
@@ -26,6 +28,7 @@ public final class DevFolder implements AutoCloseable {
     static final PeerIdentity OPERATOR = new PeerIdentity(PeerRole.OPERATOR, "local");
 
     private static final String PKI = "pki";
+    private static final long START_FREE_BYTES_MIN = 4 << 20;
 
     private final Path root;
     private final FileChannel channel;
@@ -41,6 +44,7 @@ public final class DevFolder implements AutoCloseable {
     public static DevFolder open(Path root) {
         try {
             DurableFiles.createDirectories(root);
+            releaseReservesIfFull(root);
             Path file = root.resolve("lock");
             FileChannel channel =
                     FileChannel.open(
@@ -68,6 +72,22 @@ public final class DevFolder implements AutoCloseable {
         } catch (IOException e) {
             throw new OperatorException(
                     "data folder " + root + " cannot be written: " + reason(e), e);
+        }
+    }
+
+    /** Startup writes small files before any broker or node could release its own reserve. */
+    private static void releaseReservesIfFull(Path root) throws IOException {
+        if (Files.getFileStore(root).getUsableSpace() >= START_FREE_BYTES_MIN) {
+            return;
+        }
+        try (Stream<Path> directories = Files.find(root, 2, (_, kind) -> kind.isDirectory())) {
+            directories.forEach(directory -> new SpaceReserve(directory).release());
+        }
+        if (Files.getFileStore(root).getUsableSpace() < START_FREE_BYTES_MIN) {
+            throw new OperatorException(
+                    "the file system of %s is full and its reserve is used up: free at least %d MiB"
+                                    .formatted(root, START_FREE_BYTES_MIN >> 20)
+                            + " there, or grow it, and start again");
         }
     }
 

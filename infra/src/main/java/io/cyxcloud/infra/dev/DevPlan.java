@@ -2,6 +2,7 @@ package io.cyxcloud.infra.dev;
 
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.value.TlsFiles;
+import io.cyxcloud.infra.broker.BrokerDisk;
 import io.cyxcloud.infra.broker.BrokerServer;
 import io.cyxcloud.infra.config.ConfigLoader;
 import io.cyxcloud.infra.config.CyxConfig;
@@ -20,8 +21,8 @@ final class DevPlan {
     private static final String ORIGIN = "dev";
     private static final int RACKS_PER_DATACENTER = 2;
 
-    /** What a node may store at least, on however full a disk. */
-    private static final long NODE_CAPACITY_MIN = 1L << 30;
+    /** The default of {@code node.diskFreeMin}. */
+    private static final long NODE_FREE_BYTES_MIN = 64L << 20;
 
     /** Less than foreign brokers would take. */
     private static final String SESSION_TIMEOUT = "4s";
@@ -180,7 +181,15 @@ final class DevPlan {
     /** The storage nodes: 14 are 4/4/3/3 over four datacenters, two racks each. */
     List<RoleSpec> nodes() throws IOException {
         List<RoleSpec> nodes = new ArrayList<>();
-        long capacity = nodeCapacityBytes();
+        long diskBytes = Files.getFileStore(folder.root()).getTotalSpace();
+        long capacity = nodeCapacityBytes(diskBytes);
+        // The nodes share a file system with the broker, and must stop filling it first.
+        long freeMin =
+                Math.max(
+                        NODE_FREE_BYTES_MIN,
+                        2
+                                * BrokerDisk.freeBytesMin(
+                                        diskBytes, shared().kafka().diskFreeMin().bytes()));
         int datacenters = shared().dev().datacenters();
         for (int dc = 0; dc < datacenters; dc++) {
             for (int i = 0; i < nodesIn(dc, datacenters); i++) {
@@ -197,7 +206,8 @@ final class DevPlan {
                                         String.valueOf(ports.nodes().get(nodes.size())),
                                         ORIGIN)
                                 .set("node.dataDir", folder.node(id).toString(), ORIGIN)
-                                .set("node.capacity", String.valueOf(capacity), ORIGIN);
+                                .set("node.capacity", String.valueOf(capacity), ORIGIN)
+                                .preset("node.diskFreeMin", String.valueOf(freeMin));
                 if (i == 0 && dc < LOG_COPIES) {
                     config.preset("node.logCopyMax", LOG_COPY_MAX);
                 }
@@ -212,10 +222,10 @@ final class DevPlan {
         return count / datacenters + (datacenter < count % datacenters ? 1 : 0);
     }
 
-    private long nodeCapacityBytes() throws IOException {
+    /** A share of the whole disk: a share of its free space would shrink with every restart. */
+    private long nodeCapacityBytes(long diskBytes) {
         long configured = shared().dev().nodeCapacity().bytes();
-        long share = Files.getFileStore(folder.root()).getUsableSpace() / ports.nodes().size();
-        return configured > 0 ? configured : Math.max(share, NODE_CAPACITY_MIN);
+        return configured > 0 ? configured : diskBytes / ports.nodes().size();
     }
 
     private ConfigLoader certified(ConfigLoader config, PeerRole role, String name)

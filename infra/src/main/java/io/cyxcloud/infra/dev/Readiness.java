@@ -30,7 +30,8 @@ final class Readiness {
                         EventTail.From.BEGINNING);
         try {
             tail.drain((_, _, latest) -> map.set(latest));
-            while (map.get().healthyCount() < nodesMin || !allListen(gateways)) {
+            while (map.get().healthyCount() + map.get().fullCount() < nodesMin
+                    || !allListen(gateways)) {
                 if (System.nanoTime() > deadline) {
                     throw new OperatorException(
                             "not ready after %d s: %d of %d nodes healthy, gateway %s"

@@ -35,9 +35,11 @@ public final class BrokerChecks {
     private static final EventLog.Limits LIMITS =
             new EventLog.Limits(0, 1 << 20, Duration.ofSeconds(5), Duration.ofSeconds(10));
 
+    private final CyxConfig.Kafka config;
     private final KafkaAccess kafka;
 
     public BrokerChecks(CyxConfig.Kafka config) {
+        this.config = config;
         this.kafka = BrokerLink.access(config);
     }
 
@@ -51,6 +53,7 @@ public final class BrokerChecks {
             found.addAll(topics);
             if (topics.stream().noneMatch(one -> one.grade() == Grade.PROBLEM)) {
                 found.add(DurabilityCheck.run(admin));
+                found.addAll(BrokerDiskCheck.run(config));
                 found.add(clocks(admin));
             }
         } catch (LogUnavailableException | KafkaException e) {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
 
 /**
  * A role in a Java process of its own, with our class path. It ends when we close it or when this
@@ -85,7 +86,13 @@ public final class ChildProcess implements AutoCloseable {
         // its file holds what our environment's settings came to, such as the port chosen for 0
         builder.environment().keySet().removeIf(ConfigKey::isEnvironmentVariable);
         Process process = builder.start();
-        Files.writeString(spec.pidFile(), process.pid() + "\n");
+        try {
+            Files.writeString(spec.pidFile(), process.pid() + "\n");
+        } catch (IOException e) {
+            // On a full disk the child must run all the same: it releases its space reserve.
+            LoggerFactory.getLogger(ChildProcess.class)
+                    .warn("could not write {}: {}", spec.pidFile(), e.toString());
+        }
         return new ChildProcess(spec, process);
     }
 

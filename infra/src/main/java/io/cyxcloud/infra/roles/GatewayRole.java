@@ -3,6 +3,7 @@ package io.cyxcloud.infra.roles;
 import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.infra.OperatorException;
+import io.cyxcloud.infra.broker.BrokerDiskGate;
 import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.metrics.GatewayMeters;
 import io.cyxcloud.infra.process.LogSetup;
@@ -106,10 +107,11 @@ final class GatewayRole {
         ShardClient nodes = parts.add(NetSection.client(config, context));
         Metadata metadata = context.metadata(config);
         awaitAnswer(metadata, config.kafka().waitMax());
+        BrokerDiskGate gate = parts.add(new BrokerDiskGate(config.kafka()));
         DataPath path =
                 new DataPath(
                         ingest(config.ingest()),
-                        new PlacedChunkDirectory(context.cluster(), metadata),
+                        new PlacedChunkDirectory(context.cluster(), metadata, gate::admit),
                         parts.add(WatchedNodes.over(nodes, context, RoleKind.GATEWAY)),
                         keys,
                         DataPathLog.of(context.promptLog()),
@@ -126,7 +128,7 @@ final class GatewayRole {
         parts.add(new IdentityFollower(context.kafka(), credentials));
         GatewayMeters meters = new GatewayMeters(parts.add(context.meters()));
         RequestListener listener =
-                context.traces().ofGateway(named(listener(config, context, meters, parts)));
+                context.traces().ofGateway(named(listener(config, context, meters, gate, parts)));
         S3Gateway listening =
                 parts.add(
                         S3Gateway.start(
@@ -166,7 +168,11 @@ final class GatewayRole {
 
     /** Metrics, and the access log where it is wanted. */
     private static RequestListener listener(
-            CyxConfig config, ProcessContext context, GatewayMeters meters, Closeables parts) {
+            CyxConfig config,
+            ProcessContext context,
+            GatewayMeters meters,
+            BrokerDiskGate gate,
+            Closeables parts) {
         if (!config.gateway().accessLog()) {
             return meters;
         }
@@ -181,7 +187,11 @@ final class GatewayRole {
         GatewayMeters.watch(parts.add(context.meters()), accessLog);
         return request -> {
             meters.ended(request);
-            accessLog.ended(request);
+            if (gate.isFull()) {
+                accessLog.drop(); // reads must not use up the space that deletes need
+            } else {
+                accessLog.ended(request);
+            }
         };
     }
 

@@ -45,10 +45,11 @@ final class NodeRole {
                         folders,
                         TlsSection.files(config.tls()),
                         EngineConfig.of(
-                                capacityBytes(node, folders),
-                                UpkeepConfig.of(
-                                        node.scrubPeriod(),
-                                        config.cluster().detection().diskProbePeriod())),
+                                        capacityBytes(node, folders),
+                                        UpkeepConfig.of(
+                                                node.scrubPeriod(),
+                                                config.cluster().detection().diskProbePeriod()))
+                                .keepingFree(node.diskFreeMin().bytes()),
                         (context.hasManyRoles()
                                         ? StorageNodeLimits.ofOneOfMany()
                                         : StorageNodeLimits.standard())

@@ -118,6 +118,14 @@ final class PlacementRole {
             throw new OperatorException(
                     "metadata partitions have no owner after " + READY_MAX.toSeconds() + " s");
         }
+        if (config.placement().autoTrimPercent() > 0) {
+            parts.add(
+                    new AutoTrim(
+                            context.kafka(),
+                            context.commandLog(),
+                            config.placement().autoTrimPercent(),
+                            config.placement().autoTrimKeep()));
+        }
         PlacementMeters.watch(parts.add(context.meters()), service);
         context.placementRunsHere(service.metadata());
         parts.add(() -> context.placementRunsHere(null));

@@ -9,6 +9,7 @@ import io.cyxcloud.infra.metrics.ProcessMonitor;
 import io.cyxcloud.infra.metrics.Vitals;
 import io.cyxcloud.infra.trace.Traces;
 import io.cyxcloud.placement.client.ClusterView;
+import io.cyxcloud.placement.client.CommandLog;
 import io.cyxcloud.placement.client.Metadata;
 import io.cyxcloud.placement.client.QueryEndpoint;
 import io.cyxcloud.placement.client.RemoteMetadata;
@@ -171,6 +172,11 @@ public final class ProcessContext implements AutoCloseable {
                                     METADATA_DEADLINE));
         }
         return remoteMetadata;
+    }
+
+    /** Where commands are appended. */
+    public CommandLog commandLog() {
+        return CommandLog.of(promptLog());
     }
 
     /** A client of the nodes, on this process's event loops; the caller closes it. */

@@ -2,6 +2,7 @@ package io.cyxcloud.infra.status;
 
 import io.cyxcloud.events.log.EventFeed;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.log.RecordRates;
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.query.Alert;
@@ -12,10 +13,12 @@ import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.RepairEvent;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.infra.broker.BrokerDisks;
 import io.cyxcloud.infra.broker.BrokerLink;
 import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.roles.ProcessContext;
 import io.cyxcloud.infra.status.core.ClusterStatus;
+import io.cyxcloud.infra.status.core.NodeSpace;
 import io.cyxcloud.infra.status.core.NodesFold;
 import io.cyxcloud.infra.status.core.Rates;
 import io.cyxcloud.infra.status.core.Redundancy;
@@ -54,6 +57,7 @@ public final class ClusterWatch implements AutoCloseable {
     private final EventFeed feed;
     private final RecordRates rates;
     private final StateCounts counts;
+    private final BrokerDisks brokerDisks;
     private final int chunkPartitions;
     private final int objectPartitions;
     private final NodesFold nodes = new NodesFold();
@@ -76,6 +80,7 @@ public final class ClusterWatch implements AutoCloseable {
                                 Topics.REPAIR_EVENTS,
                                 nowMs - REPAIRS.toMillis()));
         this.rates = new RecordRates(kafka, List.of(Topics.OBJECT_COMMANDS, Topics.SHARD_EVENTS));
+        this.brokerDisks = new BrokerDisks(config.kafka());
         this.counts = ProcessContext.stateCounts(config, countsMax);
     }
 
@@ -120,6 +125,7 @@ public final class ClusterWatch implements AutoCloseable {
     public void close() {
         try (view;
                 counts;
+                brokerDisks;
                 rates) { // a consumer's close throws on an interrupted thread
             feed.closeIdle();
         }
@@ -135,7 +141,8 @@ public final class ClusterWatch implements AutoCloseable {
     }
 
     private List<Alert> alerts() {
-        List<Alert> alerts = new ArrayList<>();
+        List<Alert> alerts = new ArrayList<>(brokerDiskAlerts());
+        NodeSpace.alert(nodes.map()).ifPresent(alerts::add);
         try {
             alerts.addAll(counts.alerts(MetadataTable.BUCKETS, 1));
             alerts.addAll(counts.alerts(MetadataTable.IDENTITY, 1));
@@ -145,6 +152,17 @@ public final class ClusterWatch implements AutoCloseable {
             LOG.warn("could not read the alerts of all metadata partitions: {}", e.getMessage());
         }
         return alerts.stream().distinct().toList();
+    }
+
+    private List<Alert> brokerDiskAlerts() {
+        try {
+            return brokerDisks.read().stream().flatMap(disk -> disk.alert().stream()).toList();
+        } catch (LogUnavailableException e) {
+            LOG.debug("could not read the brokers' free disk space", e); // doctor reports why
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return List.of();
     }
 
     private @Nullable Redundancy redundancy() {

@@ -26,14 +26,26 @@ public final class PlacedChunkDirectory implements ChunkDirectory {
 
     private final ClusterView cluster;
     private final Metadata metadata;
+    private final Runnable admission;
 
     public PlacedChunkDirectory(ClusterView cluster, Metadata metadata) {
+        this(cluster, metadata, () -> {});
+    }
+
+    /**
+     * A directory with admission control.
+     *
+     * @param admission runs before every write and every chunk; throws {@link IngestException}
+     */
+    public PlacedChunkDirectory(ClusterView cluster, Metadata metadata, Runnable admission) {
+        this.admission = admission;
         this.cluster = cluster;
         this.metadata = metadata;
     }
 
     @Override
     public ChunkTarget choose(ChunkId chunk, StorageClass storageClass) {
+        admission.run();
         return switch (cluster.choose(chunk, storageClass)) {
             case PlacementChoice.Chosen(long epoch, var nodes, var alternates) ->
                     new ChunkTarget(epoch, nodes, alternates);
@@ -54,7 +66,7 @@ public final class PlacedChunkDirectory implements ChunkDirectory {
 
     @Override
     public ChunkDirectory staleOk() {
-        return new PlacedChunkDirectory(cluster, metadata.staleOk());
+        return new PlacedChunkDirectory(cluster, metadata.staleOk(), admission);
     }
 
     @Override

@@ -58,7 +58,8 @@ class RebalanceCommandTest {
                 0,
                 100,
                 gatewayReadP99Us,
-                0);
+                0,
+                -1);
     }
 
     @Test

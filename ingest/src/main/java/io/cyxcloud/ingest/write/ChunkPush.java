@@ -11,6 +11,8 @@ import io.cyxcloud.ingest.ChunkTarget;
 import io.cyxcloud.ingest.IngestException;
 import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.ingest.shards.ShardTransport;
+import io.cyxcloud.shardstore.protocol.ShardException;
+import io.cyxcloud.shardstore.protocol.ShardFailure;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -60,6 +62,7 @@ final class ChunkPush implements Runnable {
     private List<Bytes> hashes = List.of();
     private boolean placed;
     private int storedCount;
+    private int fullCount;
 
     /** Takes over the stripe. */
     ChunkPush(
@@ -166,6 +169,7 @@ final class ChunkPush implements Runnable {
     /** Pushes to the node or, when it is known not to take the shard, to the next alternate. */
     private void start(int index, NodeInfo node, CompletableFuture<?> noted) {
         if (!takesShards(node)) {
+            fullCount += node.full() ? 1 : 0;
             redirect(index, node);
             return;
         }
@@ -220,6 +224,7 @@ final class ChunkPush implements Runnable {
         } else {
             LOG.debug(
                     "{} did not take {}/{}", push.node().id(), chunk, push.index(), push.failure());
+            fullCount += isDiskFull(push.failure()) ? 1 : 0;
             redirect(push.index(), push.node());
             if (counts.isDone() && outstanding.containsKey(push.index())) {
                 behind.hold(outstanding.get(push.index()).id(), stripeBytes());
@@ -237,14 +242,20 @@ final class ChunkPush implements Runnable {
             counts.complete(null);
         } else if (storedCount + outstanding.size() < quorum) {
             fail(
-                    new IngestException(
-                            IngestException.Kind.TOO_FEW_NODES,
-                            "%d of %d shards must be stored, only %d nodes took one"
-                                    .formatted(
-                                            quorum,
-                                            stripe.scheme().totalShards(),
-                                            storedCount + outstanding.size())));
+                    storedCount + outstanding.size() + fullCount >= quorum
+                            ? IngestException.nodesFull(fullCount)
+                            : new IngestException(
+                                    IngestException.Kind.TOO_FEW_NODES,
+                                    "%d of %d shards must be stored, only %d nodes took one"
+                                            .formatted(
+                                                    quorum,
+                                                    stripe.scheme().totalShards(),
+                                                    storedCount + outstanding.size())));
         }
+    }
+
+    private static boolean isDiskFull(Throwable failure) {
+        return ShardException.of(failure).failure() == ShardFailure.DISK_FULL;
     }
 
     private void fail(Throwable e) {

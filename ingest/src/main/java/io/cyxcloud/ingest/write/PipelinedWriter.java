@@ -1,5 +1,6 @@
 package io.cyxcloud.ingest.write;
 
+import io.cyxcloud.events.chunk.PlacementEvent.StreamAbandoned;
 import io.cyxcloud.events.object.StreamLabel;
 import io.cyxcloud.events.object.StreamOrigin;
 import io.cyxcloud.events.value.Bytes;
@@ -140,6 +141,12 @@ public final class PipelinedWriter implements StreamWriter {
                     wrapped,
                     chunkCount == 0 ? 0 : sizes.largestBytes(),
                     leaseEndMs);
+        } catch (IngestException e) {
+            if (e.kind() == IngestException.Kind.STORAGE_FULL) {
+                // Otherwise its shards would keep the disks full until the lease ends.
+                var _ = parts.log().append(new StreamAbandoned(stream, System.currentTimeMillis()));
+            }
+            throw e;
         }
     }
 
@@ -233,6 +240,9 @@ public final class PipelinedWriter implements StreamWriter {
     private static void requireQuorum(ChunkTarget target, StorageClass storageClass) {
         int quorum = storageClass.scheme().writeQuorum();
         if (target.usableCount() < quorum) {
+            if (target.usableCount() + target.fullCount() >= quorum) {
+                throw IngestException.nodesFull(target.fullCount());
+            }
             throw new IngestException(
                     IngestException.Kind.TOO_FEW_NODES,
                     "%d of %d shards must be stored, only %d nodes take one"

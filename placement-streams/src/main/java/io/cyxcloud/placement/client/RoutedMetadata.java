@@ -261,7 +261,7 @@ public final class RoutedMetadata implements Metadata {
         List<HistoryAnswer> kept =
                 everywhere(FindHistory::new, HistoryAnswer.class, Deadline.in(deadline));
         return new KeptHistory(
-                kept.stream().mapToLong(p -> p.logMs() - p.horizonMs()).max().orElse(0),
+                kept.stream().mapToLong(HistoryAnswer::fromMs).max().orElse(0),
                 kept.stream().mapToLong(HistoryAnswer::horizonMs).min().orElse(0));
     }
 

@@ -376,7 +376,7 @@ public final class QueryService implements MetadataRoute {
             case FindObject find -> object(view, find);
             case FindObjectAsOf find ->
                     isOver(find.timeMs(), view, wait) ? asOf(view, find) : notOver(find.timeMs());
-            case FindHistory _ -> history(view.history());
+            case FindHistory _ -> history(view);
             case FindStoredSize find -> new StoredSizeAnswer(view.size(find.buckets()));
             case ListObjectsAsOf list ->
                     isOver(list.timeMs(), view, wait) ? asOf(view, list) : notOver(list.timeMs());
@@ -474,8 +474,9 @@ public final class QueryService implements MetadataRoute {
         return timeMs < fromMs ? new OutOfHistoryAnswer(fromMs) : answer;
     }
 
-    private static MetadataAnswer history(PartitionHistory history) {
-        return new HistoryAnswer(history.logMs(), history.reachMs());
+    private static MetadataAnswer history(ObjectView view) {
+        PartitionHistory history = view.history();
+        return new HistoryAnswer(history.logMs(), view.horizonMs(), history.fromMs());
     }
 
     private static MetadataAnswer parts(ObjectView view, FindParts find) {

@@ -79,6 +79,7 @@ public final class BoundedRocksDb implements RocksDBConfigSetter {
         // Kafka Streams leaves the largest file without a filter; each new key is a miss there
         options.setOptimizeFiltersForHits(false);
         options.setArenaBlockSize(ARENA_BYTES);
+        options.setAllowFAllocate(false); // 4 MiB per manifest would use up a full disk's reserve
     }
 
     /** Nothing: cache and buffers are shared for the life of the process. */

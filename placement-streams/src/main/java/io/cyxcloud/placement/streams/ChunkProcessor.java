@@ -5,6 +5,7 @@ import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveOrdered;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardRedirected;
+import io.cyxcloud.events.chunk.PlacementEvent.StreamAbandoned;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
 import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
@@ -12,6 +13,7 @@ import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
 import io.cyxcloud.events.chunk.ShardEvent.ShardRetired;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.chunk.StreamEvent;
+import io.cyxcloud.events.chunk.StreamEvent.HistoryTrimmed;
 import io.cyxcloud.events.chunk.StreamEvent.NodesDown;
 import io.cyxcloud.events.chunk.StreamEvent.ObjectsFolded;
 import io.cyxcloud.events.codec.AvroCodec;
@@ -84,6 +86,7 @@ final class ChunkProcessor
     private FoldedObjects folded;
     private GarbageSweep sweep;
     private DownNodes down;
+    private TrimScan trims;
     private ChunkView view;
     private Chore sweeping;
     private Chore walking;
@@ -110,6 +113,7 @@ final class ChunkProcessor
         folded = new FoldedObjects(tables);
         sweep = new GarbageSweep(tables, limits, this);
         down = new DownNodes(tables, walkedChunksPerStepMax);
+        trims = new TrimScan(rows, tables);
         for (int source = 0; source < applied.length; source++) {
             applied[source] = rows.position(source);
         }
@@ -124,7 +128,7 @@ final class ChunkProcessor
         if (tables.mayHaveDue(folded.timeMs())) {
             sweeping.wake();
         }
-        if (down.hasWalks()) {
+        if (down.hasWalks() || trims.isPending()) {
             walking.wake();
         }
     }
@@ -137,8 +141,9 @@ final class ChunkProcessor
 
     private boolean walkOn(long nowMs) {
         view.open().write(() -> down.step(this, Math.min(folded.timeMs(), nowMs)));
+        view.open().write(trims::step);
         wakeChores();
-        return down.hasWalks();
+        return down.hasWalks() || trims.isPending();
     }
 
     @Override
@@ -207,6 +212,7 @@ final class ChunkProcessor
         switch (event) {
             case ObjectsFolded said -> folded.apply(said);
             case NodesDown said -> down.apply(said);
+            case HistoryTrimmed trim -> trims.apply(trim);
             case StreamEvent.OfStream ofStream -> {
                 StreamRow before = tables.stream(ofStream.stream());
                 StreamRow after =
@@ -229,7 +235,11 @@ final class ChunkProcessor
         StreamRow now =
                 switch (event) {
                     case ChunkPlaced placed ->
-                            StreamFold.placed(row == null ? StreamRow.EMPTY : row, placed, limits);
+                            trims.applyTo(
+                                    StreamFold.placed(
+                                            row == null ? StreamRow.EMPTY : row, placed, limits));
+                    case StreamAbandoned _ ->
+                            StreamFold.abandoned(row == null ? StreamRow.EMPTY : row);
                     case ShardRedirected moved ->
                             row == null ? StreamFold.unplaced(sinceMs(moved.atMs()), limits) : row;
                     case ShardMoveOrdered moved ->

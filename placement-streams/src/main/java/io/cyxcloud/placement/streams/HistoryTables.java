@@ -26,6 +26,7 @@ final class HistoryTables {
 
     private final Rows rows;
     private long oldestMs = UNKNOWN;
+    private long trimmedMs = UNKNOWN;
 
     HistoryTables(Rows rows) {
         this.rows = rows;
@@ -134,7 +135,8 @@ final class HistoryTables {
      * through. Before when it forgets is written first, so that whoever looks at that after a read
      * knows whether the read missed a row.
      */
-    void purge(long beforeMs, int rowsMax) {
+    void purge(long horizonStartMs, int rowsMax) {
+        long beforeMs = Math.max(horizonStartMs, trimmedBeforeMs());
         if (oldestMs >= beforeMs) {
             return;
         }
@@ -170,8 +172,30 @@ final class HistoryTables {
      * before are gone with it.
      */
     long wholeFromMs() {
-        byte[] beforeMs = rows.findBytes(StoreKeys.purgedBefore());
-        return beforeMs == null ? 0 : ByteBuffer.wrap(beforeMs).getLong();
+        return Math.max(time(StoreKeys.purgedBefore()), time(StoreKeys.trimmedBefore()));
+    }
+
+    /** Makes history before a log time unreadable at once; {@link #purge} drops its rows. */
+    void trim(long beforeMs) {
+        if (beforeMs > trimmedBeforeMs()) {
+            trimmedMs = beforeMs;
+            rows.putBytes(
+                    StoreKeys.trimmedBefore(),
+                    ByteBuffer.allocate(Long.BYTES).putLong(beforeMs).array());
+        }
+    }
+
+    /** The latest cutoff of any trim, Unix ms; 0 if there was none. For the task's thread. */
+    long trimmedBeforeMs() {
+        if (trimmedMs == UNKNOWN) {
+            trimmedMs = time(StoreKeys.trimmedBefore());
+        }
+        return trimmedMs;
+    }
+
+    private long time(Bytes key) {
+        byte[] ms = rows.findBytes(key);
+        return ms == null ? 0 : ByteBuffer.wrap(ms).getLong();
     }
 
     private void remember(Bytes row, CommandMoment until) {

@@ -22,7 +22,7 @@ final class KeptChunks implements DigestedRows {
         return switch (key.get()[0]) {
             case 'c' -> chunk(row);
             case 't' -> stream(row);
-            case 0, 'h', 'q', 'w' -> null;
+            case 0, 'h', 'q', 'w', 'W' -> null;
             default -> row;
         };
     }

@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.streams;
 
 import io.cyxcloud.events.chunk.StreamEvent;
+import io.cyxcloud.events.chunk.StreamEvent.HistoryTrimmed;
 import io.cyxcloud.events.chunk.StreamEvent.ObjectsFolded;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.RecordDecoder;
@@ -8,6 +9,7 @@ import io.cyxcloud.events.notification.ObjectNotification;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.NoteTime;
+import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.query.ObjectReply;
@@ -124,8 +126,13 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
             RecordMetadata at,
             boolean tells) {
         ObjectState before = tables.load(command);
+        HistoryTables history = tables.versions().history();
         Decision<ObjectEvent, ObjectReply> decision =
-                StreamLease.guard(ObjectDecider.decide(before, command, timeMs), command, timeMs);
+                StreamLease.guardRestore(
+                        StreamLease.guard(
+                                ObjectDecider.decide(before, command, timeMs), command, timeMs),
+                        command,
+                        history.trimmedBeforeMs());
         if (tells) {
             tellStreams(before, decision.events(), command, record, at); // before parts are gone
         }
@@ -135,13 +142,14 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
                     tables.store(command, before, after, new CommandMoment(timeMs, at.offset()));
                     // the time before the rows that go by it: a read looks at them the other way
                     rows.putPosition(0, at.offset(), timeMs);
-                    tables.versions()
-                            .history()
-                            .purge(
-                                    timeMs - limits.garbage().horizonMs(),
-                                    command instanceof NoteTime
-                                            ? HistoryTables.PURGED_PER_TIME_MAX
-                                            : HistoryTables.PURGED_PER_COMMAND_MAX);
+                    if (command instanceof TrimHistory trim) {
+                        history.trim(timeMs - trim.keepMs());
+                    }
+                    history.purge(
+                            timeMs - limits.garbage().horizonMs(),
+                            command instanceof NoteTime || command instanceof TrimHistory
+                                    ? HistoryTables.PURGED_PER_TIME_MAX
+                                    : HistoryTables.PURGED_PER_COMMAND_MAX);
                 });
         if (tells) {
             tell(EVENT, decision.events(), record, at, PlacementTopology.OBJECT_EVENT_SINK);
@@ -154,7 +162,21 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
                         PlacementTopology.NOTIFICATION_SINK);
             }
         }
+        if (tells && command instanceof TrimHistory) {
+            broadcastTrim(history.trimmedBeforeMs(), record, at);
+        }
         return decision.reply();
+    }
+
+    /** Follows the releases that it covers, so every chunk partition has folded those first. */
+    private void broadcastTrim(long beforeMs, Record<byte[], byte[]> record, RecordMetadata at) {
+        context.forward(
+                new Record<>(
+                        new OutKey(OutKey.ALL, RecordKeys.ofText("trimmed-" + at.partition())),
+                        STREAM.encode(new HistoryTrimmed(at.partition(), at.offset(), beforeMs)),
+                        record.timestamp(),
+                        OutKey.eventId(at.topic(), at.partition(), at.offset(), 0)),
+                PlacementTopology.STREAM_EVENT_SINK);
     }
 
     private <E> void tell(

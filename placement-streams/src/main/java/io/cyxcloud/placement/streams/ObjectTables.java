@@ -17,6 +17,7 @@ import io.cyxcloud.events.object.ObjectCommand.ForVersion;
 import io.cyxcloud.events.object.ObjectCommand.NoteTime;
 import io.cyxcloud.events.object.ObjectCommand.SealBucket;
 import io.cyxcloud.events.object.ObjectCommand.StartUpload;
+import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
 import io.cyxcloud.events.object.ObjectCommand.UnsealBucket;
 import io.cyxcloud.events.object.PartReference;
 import io.cyxcloud.events.object.UploadPart;
@@ -78,7 +79,7 @@ final class ObjectTables {
             case SealBucket seal -> state(seal, empty(seal.bucket()));
             case UnsealBucket unseal -> state(unseal, false);
             case ApplyBucketRules apply -> state(apply, false);
-            case NoteTime _ -> ObjectState.EMPTY;
+            case NoteTime _, TrimHistory _ -> ObjectState.EMPTY;
         };
     }
 
@@ -145,7 +146,8 @@ final class ObjectTables {
                     SealBucket _,
                     UnsealBucket _,
                     ApplyBucketRules _,
-                    NoteTime _ ->
+                    NoteTime _,
+                    TrimHistory _ ->
                     List.of();
         };
     }

@@ -95,6 +95,11 @@ public final class ObjectView {
         return open.read(() -> rows.timeMs(0));
     }
 
+    /** The configured history window, ms. */
+    public long horizonMs() {
+        return horizonMs;
+    }
+
     /** How much of the past can be read here. */
     public PartitionHistory history() {
         return open.read(() -> {

@@ -31,6 +31,9 @@ import org.apache.kafka.common.utils.Bytes;
  * 'L'  bucket(16)                                 the bucket's lifecycle
  * 'N'  bucket(16)                                 whom the bucket notifies
  * 'S'  bucket(16)                                 how much is stored in the bucket
+ * 'T'  partition(4)                               latest history trim of an object partition
+ * 'W'                                             a scan for trimmed streams is pending; no value
+ * 'Y'                                             before when history was trimmed, Unix ms
  * 'X'  bucket(16) escaped-key                     when something of the key was erased last
  * 'a'  access-key                                 whose it is
  * 'b'  name                                       bucket
@@ -289,6 +292,18 @@ final class StoreKeys {
                 .escaped(key)
                 .number(~sequence, SEQUENCE_BYTES)
                 .key();
+    }
+
+    static Bytes trim(int partition) {
+        return new Builder('T').number(partition, 4).key();
+    }
+
+    static Bytes trimScan() {
+        return new Builder('W').key();
+    }
+
+    static Bytes trimmedBefore() {
+        return new Builder('Y').key();
     }
 
     static Bytes purgedBefore() {

@@ -20,6 +20,7 @@ import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.NoteTime;
+import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.topic.RecordKeys;
@@ -102,6 +103,16 @@ class GarbageModelTest {
         final Map<String, StreamId> current = new HashMap<>();
         final Map<StreamId, Long> releasedMs = new HashMap<>();
         final Set<StreamId> committed = new HashSet<>();
+        final Map<StreamId, Integer> partitions = new HashMap<>();
+        final Set<StreamId> trimmed = new HashSet<>();
+
+        void trim(int partition, long beforeMs) {
+            releasedMs.forEach((stream, atMs) -> {
+                if (atMs <= beforeMs && requireNonNull(partitions.get(stream)) == partition) {
+                    trimmed.add(stream);
+                }
+            });
+        }
 
         void replace(String key, @Nullable StreamId now, long timeMs) {
             StreamId before = now == null ? current.remove(key) : current.put(key, now);
@@ -110,12 +121,13 @@ class GarbageModelTest {
             }
             if (now != null) {
                 committed.add(now);
+                partitions.put(now, partition(key));
             }
         }
 
         void mayGo(StreamId stream, long nowMs, String hint) {
             assertThat(current.values()).as(hint + ": live").doesNotContain(stream);
-            if (committed.contains(stream)) {
+            if (committed.contains(stream) && !trimmed.contains(stream)) {
                 assertThat(nowMs)
                         .as(hint + ": within the horizon")
                         .isGreaterThanOrEqualTo(
@@ -187,6 +199,12 @@ class GarbageModelTest {
                                         nowMs),
                                 nowMs);
                 truth.replace(key, null, nowMs);
+            }
+            if (!ending && random.nextInt(60) == 0) {
+                int p = random.nextInt(OBJECT_PARTITIONS);
+                long keepMs = random.nextBoolean() ? 0 : random.nextLong(HORIZON_MS);
+                commands.get(p).append(new TrimHistory(Given.command(step), keepMs, "test"), nowMs);
+                truth.trim(p, nowMs - keepMs);
             }
             if (ending || random.nextInt(6) == 0) {
                 for (TopicLog<ObjectCommand> log : commands) {

@@ -41,6 +41,7 @@ public final class SmallRocksDb implements RocksDBConfigSetter {
         options.setWriteBufferSize(STORE_BUFFER_BYTES);
         options.setMaxWriteBufferNumber(2);
         options.setArenaBlockSize(ARENA_BYTES);
+        options.setAllowFAllocate(false); // 4 MiB per manifest would use up a full disk's reserve
     }
 
     /** Nothing: cache and buffers are shared for the life of the process. */

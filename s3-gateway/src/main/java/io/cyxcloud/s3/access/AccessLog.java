@@ -57,6 +57,11 @@ public final class AccessLog implements RequestListener, AutoCloseable {
         }
     }
 
+    /** Counts a record as lost instead of appending it. */
+    public void drop() {
+        lost.increment();
+    }
+
     /** Records that the log has not got and never will. */
     public long lostCount() {
         return lost.sum();

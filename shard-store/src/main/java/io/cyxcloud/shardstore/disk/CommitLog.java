@@ -82,13 +82,21 @@ final class CommitLog implements AutoCloseable {
     /** Bytes that puts may still take, by the capacity and by the file system. */
     long roomBytes() throws IOException {
         return Math.min(
-                config.capacityBytes() - use.sizeBytes(),
+                config.capacityBytes() - use.chargedBytes(),
                 files.freeBytes() - config.freeBytesMin());
     }
 
     /** Makes the records durable and answers them; each is finished when this returns. */
     synchronized void commit(List<PendingRecord> records) {
         try {
+            long reclaimingBytes =
+                    records.stream()
+                            .filter(record -> record.purpose() != PendingRecord.Purpose.PUT)
+                            .mapToLong(PendingRecord::recordBytes)
+                            .sum();
+            if (reclaimingBytes > 0) {
+                files.ensureHeadroom(reclaimingBytes);
+            }
             long room = roomBytes();
             Batch batch = newBatch();
             for (PendingRecord record : records) {
@@ -133,6 +141,21 @@ final class CommitLog implements AutoCloseable {
         return true;
     }
 
+    /**
+     * Closes the open segment, so that it can be compacted. Does nothing if that is not possible.
+     */
+    synchronized void seal(long segment) {
+        if (fault != null || writer.end().segment() != segment) {
+            return;
+        }
+        try {
+            files.ensureHeadroom(0);
+            roll();
+        } catch (IOException | RuntimeException e) {
+            var _ = broken("could not close segment " + segment + ": " + e.getMessage(), e);
+        }
+    }
+
     /** The file of a forgotten segment is gone. */
     synchronized void removed(long segment) {
         IndexChanges changes = new IndexChanges();
@@ -175,7 +198,7 @@ final class CommitLog implements AutoCloseable {
                 batch.already.forEach(record -> record.fail(failure));
                 return;
             }
-            batch.fold.apply(writer.end());
+            index(batch);
             end = writer.end();
             use.size(end.segment(), end.offset());
             for (int i = 0; i < places.size(); i++) {
@@ -187,6 +210,18 @@ final class CommitLog implements AutoCloseable {
             }
         }
         batch.already.forEach(PendingRecord::settle);
+    }
+
+    /** RocksDB rejects writes after a flush ran out of space, and resumes when there is space. */
+    private void index(Batch batch) throws IOException {
+        try {
+            batch.fold.apply(writer.end());
+        } catch (ShardIndex.IndexException e) {
+            if (DiskTrouble.isFull(e)) {
+                writer.rewind(end);
+            }
+            throw e;
+        }
     }
 
     /** Whether the record needs writing; otherwise it is answered here or with the batch. */
@@ -243,7 +278,7 @@ final class CommitLog implements AutoCloseable {
         String message = "write failed: " + cause.getMessage();
         if (DiskTrouble.isFull(cause)) {
             try {
-                writer.rewind();
+                writer.rewind(writer.end());
                 return full(0);
             } catch (IOException e) {
                 LOG.warn("segment {} is not written any more", writer.end().segment(), e);
@@ -259,6 +294,9 @@ final class CommitLog implements AutoCloseable {
     private ShardException broken(String reason, Exception cause) {
         if (cause instanceof ShardException refused) {
             return refused;
+        }
+        if (cause instanceof ShardIndex.IndexException && DiskTrouble.isFull(cause)) {
+            return full(0);
         }
         if (fault == null) {
             fault = reason;

@@ -2,6 +2,7 @@ package io.cyxcloud.shardstore.disk;
 
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.protocol.ShardException;
+import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.cyxcloud.shardstore.protocol.ShardSlice;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -25,6 +27,10 @@ import org.slf4j.LoggerFactory;
  *   index: the segment is forgotten -> index durable -> file removed -> forgotten no more
  * </pre>
  *
+ * <p>On a nearly full file system the copies would not fit. The compactor then punches holes over
+ * the segment's dead shards first, and over each batch once its copy is durable, so that it needs
+ * free space for one batch only. Tombstones are never punched.
+ *
  * <p>A crash between any two steps loses nothing: copies are records like any other, later ones
  * win, and a forgotten segment is removed at the next start. A segment with a record that counts
  * and cannot be read is left alone: what is sound in it may still be of use. Used by one thread.
@@ -33,8 +39,14 @@ final class Compactor {
     private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
     private static final long BATCH_BYTES = 1 << 20;
 
-    /** When the disk runs full, a segment is worth rewriting for this share of it. */
-    private static final int URGENT_PERCENT_MIN = 5;
+    /** Less garbage than this is not worth closing the open segment. */
+    private static final long SEAL_GARBAGE_BYTES_MIN = 32 << 10;
+
+    /** Nodes may share a file system: this many may compact a segment like ours at once. */
+    private static final int SHARING_NODES_MAX = 16;
+
+    /** A segment that is skipped until its garbage changes or {@code freeBytes} are free. */
+    private record Held(long garbageBytes, long freeBytes) {}
 
     private final SegmentFiles files;
     private final ShardIndex index;
@@ -42,8 +54,9 @@ final class Compactor {
     private final CommitLog log;
     private final int garbagePercentMin;
     private final EngineListener listener;
-    // Left alone, with the garbage they had: looked at again when there is more.
-    private final Map<Long, Long> held = new HashMap<>();
+    private final Map<Long, Held> held = new HashMap<>();
+    // Forgotten by the index, but its file still exists because the index could not be flushed.
+    private OptionalLong unremoved = OptionalLong.empty();
 
     Compactor(
             SegmentFiles files,
@@ -60,32 +73,56 @@ final class Compactor {
     }
 
     /**
-     * Compacts the segment with the largest share of garbage, if any has enough.
+     * Compacts the closed segment with the largest share of garbage, if any has enough. Otherwise
+     * closes the open segment if that has enough, for a later step.
      *
-     * @param urgent whether the disk runs full
      * @return whether a segment was removed
      */
-    boolean step(boolean urgent, Pace pace) throws IOException {
-        Optional<Long> victim = victim(urgent ? URGENT_PERCENT_MIN : garbagePercentMin);
-        return victim.isPresent() && compact(victim.get(), pace);
+    boolean step(SpacePressure pressure, Pace pace) throws IOException {
+        if (unremoved.isPresent()) {
+            remove(unremoved.getAsLong());
+            return true;
+        }
+        double shareMin = pressure.garbagePercentMin(garbagePercentMin) / 100.0;
+        long open = log.end().segment();
+        Optional<Long> victim = victim(open, shareMin);
+        if (victim.isPresent()) {
+            try {
+                return compact(victim.get(), pace);
+            } finally {
+                use.copied(victim.get(), 0);
+            }
+        }
+        SegmentUse.Use used = use.all().get(open);
+        if (used != null
+                && used.garbageBytes() >= SEAL_GARBAGE_BYTES_MIN
+                && garbageShare(used) >= shareMin) {
+            log.seal(open);
+        }
+        return false;
     }
 
-    private Optional<Long> victim(int percentMin) {
-        long active = log.end().segment();
+    private Optional<Long> victim(long open, double shareMin) throws IOException {
+        long freeBytes = held.isEmpty() ? 0 : files.freeBytes();
         Optional<Long> best = Optional.empty();
-        double bestShare = percentMin / 100.0;
-        for (var segment : use.all().headMap(active).entrySet()) {
+        double bestShare = shareMin;
+        for (var segment : use.all().headMap(open).entrySet()) {
             SegmentUse.Use used = segment.getValue();
-            double share =
-                    used.sizeBytes() == 0 ? 1 : (double) used.garbageBytes() / used.sizeBytes();
-            Long before = held.get(segment.getKey());
-            boolean open = before == null || before != used.garbageBytes();
-            if (open && share >= bestShare) {
+            Held before = held.get(segment.getKey());
+            boolean eligible =
+                    before == null
+                            || before.garbageBytes != used.garbageBytes()
+                            || before.freeBytes <= freeBytes;
+            if (eligible && garbageShare(used) >= bestShare) {
                 best = Optional.of(segment.getKey());
-                bestShare = share;
+                bestShare = garbageShare(used);
             }
         }
         return best;
+    }
+
+    private static double garbageShare(SegmentUse.Use used) {
+        return used.sizeBytes() == 0 ? 1 : (double) used.garbageBytes() / used.sizeBytes();
     }
 
     private boolean compact(long segment, Pace pace) throws IOException {
@@ -93,26 +130,95 @@ final class Compactor {
         long sizeBytes = used == null ? 0 : used.sizeBytes();
         Moves moves = new Moves();
         new SegmentScan(files).scan(new LogPoint(segment, 0), sizeBytes, moves::found);
+        long liveBytes = moves.waiting.stream().mapToLong(one -> one.header.recordBytes()).sum();
+        boolean inPlace = files.freeBytes() < SHARING_NODES_MAX * liveBytes;
+        if (inPlace && !punch(moves.dead)) {
+            inPlace = false;
+            files.ensureHeadroom(liveBytes);
+            if (files.freeBytes() < liveBytes) {
+                hold(segment, liveBytes);
+                return false;
+            }
+        }
         long moved = 0;
         while (!moves.waiting.isEmpty()) {
-            List<PendingRecord> batch = moves.nextBatch();
-            long bytes = batch.stream().mapToLong(PendingRecord::recordBytes).sum();
-            log.commit(batch);
+            List<Found> batch = moves.nextBatch();
+            long bytes = move(batch);
+            if (bytes < 0) {
+                hold(segment, files.freeBytes() + BATCH_BYTES);
+                return false;
+            }
+            if (inPlace) {
+                var _ = punch(batch.stream().filter(this::isDeadShard).toList());
+            }
             moved += bytes;
+            use.copied(segment, moved);
             if (!pace.spent(bytes)) {
                 return false;
             }
         }
+        files.ensureHeadroom(0);
         if (!log.forget(segment, moves.shards, moves.deleted)) {
-            SegmentUse.Use left = use.all().get(segment);
-            held.put(segment, left == null ? 0 : left.garbageBytes());
+            hold(segment, Long.MAX_VALUE);
             return false;
         }
+        remove(segment);
+        LOG.info("segment {}: {} of {} bytes moved, removed", segment, moved, sizeBytes);
+        return true;
+    }
+
+    /** Copies records to the end of the log. Returns their bytes, or -1 if the disk is full. */
+    private long move(List<Found> batch) {
+        List<PendingRecord> records = new ArrayList<>();
+        List<CompletableFuture<Void>> outcomes = new ArrayList<>();
+        for (Found found : batch) {
+            CompletableFuture<Void> done = new CompletableFuture<>();
+            read(found, done).ifPresent(records::add);
+            outcomes.add(done);
+        }
+        log.commit(records);
+        boolean full =
+                outcomes.stream()
+                        .filter(CompletableFuture::isCompletedExceptionally)
+                        .map(done -> ShardException.of(done.exceptionNow()).failure())
+                        .anyMatch(ShardFailure.DISK_FULL::equals);
+        return full ? -1 : records.stream().mapToLong(PendingRecord::recordBytes).sum();
+    }
+
+    private void hold(long segment, long untilFreeBytes) {
+        SegmentUse.Use used = use.all().get(segment);
+        held.put(segment, new Held(used == null ? 0 : used.garbageBytes(), untilFreeBytes));
+    }
+
+    private void remove(long segment) throws IOException {
+        unremoved = OptionalLong.of(segment);
+        files.ensureHeadroom(0);
         index.flush();
         files.delete(segment);
         log.removed(segment);
         held.remove(segment);
-        LOG.info("segment {}: {} of {} bytes moved, removed", segment, moved, sizeBytes);
+        unremoved = OptionalLong.empty();
+    }
+
+    /** Whether a durable later record has replaced or deleted this copy of a shard. */
+    private boolean isDeadShard(Found found) {
+        return found.header.kind() == RecordKind.SHARD
+                && index.find(found.header.shard()).filter(e -> e.at().equals(found.at)).isEmpty();
+    }
+
+    /** Frees the blocks of records, given in log order. Returns false if that is not supported. */
+    private boolean punch(List<Found> records) throws IOException {
+        int next = 0;
+        while (next < records.size()) {
+            LogPoint from = records.get(next).at;
+            long bytes = 0;
+            while (next < records.size() && records.get(next).at.equals(from.plus(bytes))) {
+                bytes += records.get(next++).header.recordBytes();
+            }
+            if (!files.punchHole(from, bytes)) {
+                return false;
+            }
+        }
         return true;
     }
 
@@ -122,6 +228,7 @@ final class Compactor {
     private final class Moves {
         final Set<ShardId> shards = new HashSet<>();
         final Set<ShardId> deleted = new HashSet<>();
+        final List<Found> dead = new ArrayList<>();
         List<Found> waiting = new ArrayList<>();
 
         void found(RecordHeader header, LogPoint at) {
@@ -136,32 +243,32 @@ final class Compactor {
                             deleted.add(shard);
                             yield index.tombstone(shard).filter(at::equals).isPresent()
                                     && new IndexFold(index, use)
-                                            .counts(shard, at, index.published());
+                                            .countsWithout(
+                                                    at.segment(), shard, at, index.published());
                         }
                     };
             if (counts) {
                 waiting.add(new Found(header, at));
+            } else if (header.kind() == RecordKind.SHARD) {
+                dead.add(new Found(header, at));
             }
         }
 
-        List<PendingRecord> nextBatch() {
-            List<PendingRecord> batch = new ArrayList<>();
+        List<Found> nextBatch() {
             long bytes = 0;
             int taken = 0;
             while (taken < waiting.size() && bytes < BATCH_BYTES) {
-                Found found = waiting.get(taken++);
-                bytes += found.header.recordBytes();
-                read(found).ifPresent(batch::add);
+                bytes += waiting.get(taken++).header.recordBytes();
             }
+            List<Found> batch = waiting.subList(0, taken);
             waiting = waiting.subList(taken, waiting.size());
             return batch;
         }
     }
 
-    private Optional<PendingRecord> read(Found found) {
+    private Optional<PendingRecord> read(Found found, CompletableFuture<Void> done) {
         RecordHeader header = found.header;
         PendingRecord.Purpose move = PendingRecord.Purpose.MOVE;
-        CompletableFuture<Void> done = new CompletableFuture<>();
         if (header.kind() == RecordKind.TOMBSTONE) {
             PendingRecord record =
                     new PendingRecord(move, header, Unpooled.EMPTY_BUFFER, () -> {}, done);

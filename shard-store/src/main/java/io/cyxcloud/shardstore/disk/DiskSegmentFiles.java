@@ -41,7 +41,16 @@ final class DiskSegmentFiles implements SegmentFiles {
      */
     private static final Optional<OpenOption> DIRECT = directOption();
 
+    /** Enough to flush both memtables of the index. */
+    private static final long HEADROOM_BYTES = 4 << 20;
+
+    private static final long RESERVE_BYTES_MIN = 2 << 20;
+    private static final long RESERVE_BYTES_MAX = 16 << 20;
+    private static final long RESERVE_DIVISOR = 1_000;
+
     private final Path folder;
+    private final SpaceReserve reserve;
+    private final long reserveBytes;
     private final FileStore fileStore;
     private final boolean direct;
     private final ConcurrentHashMap<Long, FileChannel> readers = new ConcurrentHashMap<>();
@@ -57,6 +66,12 @@ final class DiskSegmentFiles implements SegmentFiles {
         DurableFiles.createDirectories(folder);
         this.folder = folder;
         this.fileStore = Files.getFileStore(folder);
+        this.reserve = new SpaceReserve(folder.resolveSibling("."));
+        this.reserveBytes =
+                Math.clamp(
+                        fileStore.getTotalSpace() / RESERVE_DIVISOR,
+                        RESERVE_BYTES_MIN,
+                        RESERVE_BYTES_MAX);
         this.direct = direct && DIRECT.isPresent() && takesDirectWrites(folder);
     }
 
@@ -118,6 +133,29 @@ final class DiskSegmentFiles implements SegmentFiles {
     @Override
     public long freeBytes() throws IOException {
         return fileStore.getUsableSpace();
+    }
+
+    @Override
+    public boolean punchHole(LogPoint from, long lengthBytes) {
+        return NativeFiles.punchHole(path(from.segment()), from.offset(), lengthBytes);
+    }
+
+    @Override
+    public void ensureHeadroom(long bytes) throws IOException {
+        if (freeBytes() < bytes + HEADROOM_BYTES) {
+            reserve.release();
+        }
+    }
+
+    @Override
+    public void restoreReserve(long freeBytesMin) {
+        try {
+            if (freeBytes() > Math.max(freeBytesMin, HEADROOM_BYTES) + 2 * reserveBytes) {
+                reserve.allocate(reserveBytes);
+            }
+        } catch (IOException e) {
+            LOG.debug("could not read the free space of {}", folder, e); // health() reports it
+        }
     }
 
     @Override

@@ -19,7 +19,7 @@ final class DiskTrouble {
     }
 
     /** ENOSPC or EDQUOT. */
-    static boolean isFull(IOException failure) {
+    static boolean isFull(Exception failure) {
         String message = String.valueOf(failure.getMessage());
         return message.contains("No space left") || message.contains("quota exceeded");
     }

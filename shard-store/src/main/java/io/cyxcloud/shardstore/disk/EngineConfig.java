@@ -33,6 +33,11 @@ public record EngineConfig(
     private static final long SEGMENT_SIZE_BYTES_MAX =
             (long) Integer.MAX_VALUE * RecordCodec.ALIGNMENT_BYTES;
 
+    /** A disk counts as full this far before its limit, so that puts in flight still fit. */
+    private static final int FULL_MARGIN_DIVISOR = 100;
+
+    private static final long FULL_MARGIN_BYTES_MAX = 1L << 30;
+
     public EngineConfig {
         require(capacityBytes > 0, "capacityBytes", capacityBytes, "> 0");
         require(freeBytesMin >= 0, "freeBytesMin", freeBytesMin, ">= 0");
@@ -86,9 +91,24 @@ public record EngineConfig(
 
     /** The same with at most this capacity. */
     public EngineConfig upTo(long capacityBytesMax) {
+        return with(Math.min(capacityBytes, capacityBytesMax), freeBytesMin);
+    }
+
+    /** The same with another {@code freeBytesMin}. */
+    public EngineConfig keepingFree(long bytes) {
+        return with(capacityBytes, bytes);
+    }
+
+    /** Bytes until the disk counts as full, given the bytes until puts are rejected. */
+    long availableBytes(long roomBytes) {
+        long margin = Math.min(capacityBytes / FULL_MARGIN_DIVISOR, FULL_MARGIN_BYTES_MAX);
+        return Math.max(0, roomBytes - margin);
+    }
+
+    private EngineConfig with(long newCapacityBytes, long newFreeBytesMin) {
         return new EngineConfig(
-                Math.min(capacityBytes, capacityBytesMax),
-                freeBytesMin,
+                newCapacityBytes,
+                newFreeBytesMin,
                 shardSizeBytesMax,
                 segmentSizeBytesMax,
                 queueBytesMax,

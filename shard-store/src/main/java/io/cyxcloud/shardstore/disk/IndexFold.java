@@ -130,6 +130,12 @@ final class IndexFold {
         return empty;
     }
 
+    /** Whether a deletion has to be kept once {@code segment} is removed. */
+    boolean countsWithout(long segment, ShardId shard, LogPoint tombstone, LogPoint published) {
+        changes.forgotten.put(segment, true);
+        return counts(shard, tombstone, published);
+    }
+
     /** Whether a deletion has to be kept. */
     boolean counts(ShardId shard, LogPoint tombstone, LogPoint published) {
         return tombstone.compareTo(published) >= 0 || hasDead(shard);

@@ -23,6 +23,8 @@ final class NativeFiles {
     private static final int WRITE_ONLY = 1; // O_WRONLY
     private static final int KEEP_SIZE = 1; // FALLOC_FL_KEEP_SIZE
 
+    private static final int PUNCH_HOLE = 2; // FALLOC_FL_PUNCH_HOLE
+
     private record Calls(
             MethodHandle open, MethodHandle close, MethodHandle allocate, MethodHandle truncate) {}
 
@@ -32,6 +34,15 @@ final class NativeFiles {
 
     /** Whether the file has blocks of its own for the range now. */
     static boolean reserve(Path file, long fromBytes, long lengthBytes) {
+        return allocate(file, KEEP_SIZE, fromBytes, lengthBytes);
+    }
+
+    /** Frees the blocks of a range, which then reads as zeros. Returns false if unsupported. */
+    static boolean punchHole(Path file, long fromBytes, long lengthBytes) {
+        return allocate(file, KEEP_SIZE | PUNCH_HOLE, fromBytes, lengthBytes);
+    }
+
+    private static boolean allocate(Path file, int mode, long fromBytes, long lengthBytes) {
         Calls calls = CALLS;
         if (calls == null) {
             return false;
@@ -42,8 +53,7 @@ final class NativeFiles {
             if (descriptor < 0) {
                 return false;
             }
-            int failed =
-                    (int) calls.allocate.invokeExact(descriptor, KEEP_SIZE, fromBytes, lengthBytes);
+            int failed = (int) calls.allocate.invokeExact(descriptor, mode, fromBytes, lengthBytes);
             var _ = (int) calls.close.invokeExact(descriptor);
             return failed == 0;
         } catch (Throwable e) {

@@ -37,6 +37,7 @@ final class Recovery {
      * @param tailBytes how much of the log's end may not have been durable at a crash
      */
     static Result run(SegmentFiles files, IndexSource source, long tailBytes) throws IOException {
+        files.ensureHeadroom(0);
         ShardIndex index = source.open();
         try {
             removeForgotten(files, index);

@@ -67,6 +67,8 @@ final class RocksIndex implements ShardIndex {
                         .setTargetFileSizeBase(FILE_BYTES)
                         .setMaxOpenFiles(OPEN_FILES_MAX)
                         .setKeepLogFileNum(2)
+                        // preallocating the manifest would consume the space reserve
+                        .setAllowFAllocate(false)
                         .setInfoLogLevel(InfoLogLevel.ERROR_LEVEL)
                         .setStatsDumpPeriodSec(0)
                         .setTableFormatConfig(table);
@@ -90,6 +92,9 @@ final class RocksIndex implements ShardIndex {
             index.close();
             LOG.warn("index {} is of another format and will be rebuilt", folder);
         } catch (RocksDBException e) {
+            if (DiskTrouble.isFull(e)) {
+                throw new IndexException(e); // the index is intact, and a rebuild would not fit
+            }
             LOG.warn("index {} is unreadable and will be rebuilt: {}", folder, e.getMessage());
         }
         return create(folder);

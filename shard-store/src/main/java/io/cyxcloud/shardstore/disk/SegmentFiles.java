@@ -15,6 +15,21 @@ interface SegmentFiles extends AutoCloseable {
     /** Bytes the file system has left for us. */
     long freeBytes() throws IOException;
 
+    /**
+     * Frees the blocks of a range of whole pages, which then reads as zeros. Not durable.
+     *
+     * @return false if the file system does not support it
+     */
+    boolean punchHole(LogPoint from, long lengthBytes) throws IOException;
+
+    /**
+     * Releases the {@link SpaceReserve} unless {@code bytes}, and a margin for the index, are free.
+     */
+    void ensureHeadroom(long bytes) throws IOException;
+
+    /** Allocates the {@link SpaceReserve} if well over {@code freeBytesMin} stay free. */
+    void restoreReserve(long freeBytesMin);
+
     /** A new, empty segment, whose name is durable. The caller closes it. */
     SegmentFile create(long segment) throws IOException;
 

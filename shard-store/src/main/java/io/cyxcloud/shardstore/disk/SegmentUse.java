@@ -21,7 +21,10 @@ final class SegmentUse {
         }
     }
 
+    private record Copied(long segment, long bytes) {}
+
     private final ConcurrentSkipListMap<Long, Use> segments = new ConcurrentSkipListMap<>();
+    private volatile Copied copied = new Copied(0, 0);
 
     /** Segments whose files are gone do not count. */
     static SegmentUse of(Map<Long, Long> sizes, Map<Long, Long> liveBytes) {
@@ -62,6 +65,17 @@ final class SegmentUse {
 
     long sizeBytes() {
         return segments.values().stream().mapToLong(Use::sizeBytes).sum();
+    }
+
+    /** Records how much of the segment under compaction exists twice; 0 when that has ended. */
+    void copied(long segment, long bytes) {
+        copied = new Copied(segment, bytes);
+    }
+
+    /** Bytes that count against the capacity: a running compaction must not make a disk full. */
+    long chargedBytes() {
+        Copied now = copied;
+        return Math.max(0, sizeBytes() - (exists(now.segment) ? now.bytes : 0));
     }
 
     long liveBytes() {

@@ -25,6 +25,9 @@ final class SegmentWriter implements AutoCloseable {
     /** Small beside a segment: fourteen development nodes reserve it on one disk. */
     private static final long RESERVE_BYTES = 16 << 20;
 
+    /** With less free space, preallocation by nodes that share a disk could fill it. */
+    private static final long RESERVE_FREE_BYTES_MIN = 128 * RESERVE_BYTES;
+
     private final SegmentFiles files;
     private final long segmentSizeBytesMax;
     private final ByteBuffer buffer;
@@ -156,16 +159,19 @@ final class SegmentWriter implements AutoCloseable {
         return offset + bytes;
     }
 
-    private void reserve(long upTo) {
+    private void reserve(long upTo) throws IOException {
         while (reservedTo < upTo) {
             long bytes = Math.min(RESERVE_BYTES, segmentSizeBytesMax - reservedTo);
-            file.reserve(reservedTo, bytes);
+            if (files.freeBytes() >= RESERVE_FREE_BYTES_MIN) {
+                file.reserve(reservedTo, bytes);
+            }
             reservedTo += bytes;
         }
     }
 
     /** Cuts off what a failed append may have left, so that the next one can be tried. */
-    void rewind() throws IOException {
+    void rewind(LogPoint to) throws IOException {
+        end = to;
         file.truncate(end.offset());
         reservedTo = end.offset();
     }

@@ -40,9 +40,6 @@ import org.jspecify.annotations.Nullable;
  * on the same segment.
  */
 public final class ShardEngine implements AutoCloseable {
-    /** Below this share of the capacity the disk counts as full. */
-    private static final int FULL_DIVISOR = 100;
-
     private final EngineConfig config;
     private final InstantSource clock;
     private final AutoCloseable lock;
@@ -147,7 +144,7 @@ public final class ShardEngine implements AutoCloseable {
                         scrubber,
                         use,
                         config.upkeep(),
-                        this::runsFull);
+                        this::checkSpace);
         committer.start();
         upkeep.start();
     }
@@ -237,10 +234,10 @@ public final class ShardEngine implements AutoCloseable {
         return config.capacityBytes();
     }
 
-    /** Bytes that puts may still take; 0 when the file system does not answer. */
-    public long roomBytes() {
+    /** Bytes that puts may take before the disk is full; 0 if the file system does not respond. */
+    public long availableBytes() {
         try {
-            return Math.max(0, log.roomBytes());
+            return config.availableBytes(log.roomBytes());
         } catch (IOException e) {
             return 0;
         }
@@ -258,8 +255,9 @@ public final class ShardEngine implements AutoCloseable {
         }
         try {
             long room = log.roomBytes();
-            if (isLow(room)) {
-                return new EngineHealth.Degraded("disk full: " + Math.max(0, room) + " bytes left");
+            if (config.availableBytes(room) == 0 && upkeep.fault() == null) {
+                return new EngineHealth.Degraded(
+                        EngineHealth.FULL + Math.max(0, room) + " bytes left");
             }
         } catch (IOException e) {
             return new EngineHealth.Failed("disk does not answer: " + e.getMessage());
@@ -279,20 +277,18 @@ public final class ShardEngine implements AutoCloseable {
     public EngineReport report() {
         return new EngineReport(
                 config.capacityBytes(),
-                use.sizeBytes(),
+                use.chargedBytes(),
                 use.liveBytes(),
+                availableBytes(),
                 reader.latencies().takeP99Us(),
                 writes.takeP99Us(),
                 scrubber.progressPermille(),
                 scrubber.corruptCount());
     }
 
-    private boolean isLow(long roomBytes) {
-        return roomBytes < config.capacityBytes() / FULL_DIVISOR;
-    }
-
-    private boolean runsFull() {
-        return isLow(roomBytes());
+    private SpacePressure checkSpace() {
+        files.restoreReserve(config.freeBytesMin());
+        return SpacePressure.of(use.chargedBytes(), availableBytes());
     }
 
     /** Whether nothing on the disk can be read any more, whatever the index says. */
@@ -379,6 +375,7 @@ public final class ShardEngine implements AutoCloseable {
             }
         }
         try {
+            files.ensureHeadroom(0);
             index.flush();
             log.close();
             files.close();

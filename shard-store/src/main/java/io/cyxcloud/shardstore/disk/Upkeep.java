@@ -1,10 +1,10 @@
 package io.cyxcloud.shardstore.disk;
 
+import java.util.function.Supplier;
 import java.io.IOException;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +24,7 @@ final class Upkeep {
     private final Scrubber scrubber;
     private final SegmentUse use;
     private final UpkeepConfig config;
-    private final BooleanSupplier runsFull;
+    private final Supplier<SpacePressure> space;
     private final ConcurrentSkipListSet<Long> suspects = new ConcurrentSkipListSet<>();
     private final CountDownLatch stopping = new CountDownLatch(1);
     private final Thread thread;
@@ -34,7 +34,7 @@ final class Upkeep {
     private long probedNanos = System.nanoTime();
 
     /**
-     * @param runsFull whether the disk has so little room that any garbage is worth collecting
+     * @param space restores the space reserve if it fits, and reports how short of space the disk is
      */
     Upkeep(
             String name,
@@ -43,14 +43,14 @@ final class Upkeep {
             Scrubber scrubber,
             SegmentUse use,
             UpkeepConfig config,
-            BooleanSupplier runsFull) {
+            Supplier<SpacePressure> space) {
         this.name = name;
         this.probe = probe;
         this.compactor = compactor;
         this.scrubber = scrubber;
         this.use = use;
         this.config = config;
-        this.runsFull = runsFull;
+        this.space = space;
         this.thread = Thread.ofPlatform().name("upkeep-" + name).unstarted(this::run);
     }
 
@@ -107,13 +107,14 @@ final class Upkeep {
             return;
         }
         try {
-            while (stopping.getCount() > 0
-                    && compactor.step(runsFull.getAsBoolean(), this::paceCompaction)) {
+            while (stopping.getCount() > 0 && compactor.step(space.get(), this::paceCompaction)) {
                 // the next one
             }
         } catch (IOException e) {
-            // A segment that cannot be removed may bring deleted shards back; remove no other.
-            fault = "compaction failed: " + e.getMessage();
+            if (!DiskTrouble.isFull(e)) {
+                // A segment that cannot be removed may bring deleted shards back; remove no other.
+                fault = "compaction failed: " + e.getMessage();
+            }
             throw e;
         }
     }

@@ -61,6 +61,9 @@ final class MemoryIndex implements ShardIndex, IndexSource {
         }
     }
 
+    /** Rejects writes, as RocksDB does after a flush has run out of space. */
+    boolean outOfSpace;
+
     private final Fuse fuse;
     private State durable = new State();
     private State seen = new State();
@@ -134,6 +137,9 @@ final class MemoryIndex implements ShardIndex, IndexSource {
 
     @Override
     public void apply(IndexChanges changes) {
+        if (outOfSpace) {
+            throw new IndexException(new IOException("While appending: No space left on device"));
+        }
         change(state -> state.apply(changes));
     }
 

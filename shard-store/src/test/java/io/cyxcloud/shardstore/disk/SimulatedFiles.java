@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,7 @@ final class SimulatedFiles implements SegmentFiles {
         byte[] bytes = new byte[16 * PAGE];
         int sizeBytes;
         int durableBytes;
+        final BitSet holes = new BitSet();
         final List<Write> unsynced = new ArrayList<>();
 
         void write(int offset, byte[] fresh) {
@@ -102,6 +104,9 @@ final class SimulatedFiles implements SegmentFiles {
 
     final Fuse fuse;
     long freeBytes = 1L << 40;
+    long reserveBytes;
+    boolean reserved = true;
+    boolean punchesHoles = true;
     final Map<Long, IOException> unreadable = new HashMap<>();
     private final NavigableMap<Long, Content> segments = new TreeMap<>();
 
@@ -138,9 +143,35 @@ final class SimulatedFiles implements SegmentFiles {
     public long freeBytes() {
         long used = 0;
         for (Content content : segments.values()) {
-            used += content.sizeBytes;
+            used += content.sizeBytes - (long) content.holes.cardinality() * PAGE;
         }
-        return freeBytes - used;
+        return freeBytes - used - (reserved ? reserveBytes : 0);
+    }
+
+    @Override
+    public boolean punchHole(LogPoint from, long lengthBytes) throws IOException {
+        Content content = existing(from.segment());
+        int start = (int) from.offset();
+        int end = start + (int) lengthBytes;
+        if (punchesHoles) {
+            fuse.step(
+                    false,
+                    () -> {
+                        Arrays.fill(content.bytes, start, end, (byte) 0);
+                        content.holes.set(start / PAGE, end / PAGE);
+                    });
+        }
+        return punchesHoles;
+    }
+
+    @Override
+    public void ensureHeadroom(long bytes) {
+        reserved &= freeBytes() >= bytes;
+    }
+
+    @Override
+    public void restoreReserve(long freeBytesMin) {
+        reserved |= freeBytes() > freeBytesMin + 2 * reserveBytes;
     }
 
     @Override

@@ -158,7 +158,10 @@ final class StoreModelTest {
             commit(1 + random.nextInt(6), 20);
         } else if (dice < 70) {
             note("compact");
-            var _ = store.compactor.step(random.nextBoolean(), bytes -> random.nextInt(8) > 0);
+            var _ =
+                    store.compactor.step(
+                            SpacePressure.values()[random.nextInt(3)],
+                            bytes -> random.nextInt(8) > 0);
             store.checkUse();
         } else if (dice < 74) {
             note("scrub");
@@ -242,10 +245,22 @@ final class StoreModelTest {
         note("full disk");
         long before = store.files.freeBytes;
         long used = before - store.files.freeBytes();
-        store.files.freeBytes = used + SimulatedStore.CONFIG.freeBytesMin() + random.nextInt(9000);
-        commit(1 + random.nextInt(3), 60);
-        var _ = store.compactor.step(true, bytes -> true);
-        store.files.freeBytes = before;
+        long limit = SimulatedStore.CONFIG.freeBytesMin();
+        store.files.freeBytes =
+                used
+                        + (random.nextBoolean()
+                                ? limit + random.nextInt(9000)
+                                : random.nextLong(limit));
+        store.files.punchesHoles = random.nextInt(4) > 0;
+        try {
+            commit(1 + random.nextInt(3), 60);
+            for (int step = 0; step < 2; step++) { // the first may only close the open segment
+                var _ = store.compactor.step(SpacePressure.FULL, bytes -> random.nextInt(8) > 0);
+            }
+            store.checkUse();
+        } finally {
+            store.files.freeBytes = before;
+        }
     }
 
     private void restart() throws IOException {
@@ -400,7 +415,7 @@ final class StoreModelTest {
                 one(round * 6 + i, false);
             }
             store.index.notePublished(store.log.end());
-            while (store.compactor.step(true, bytes -> true)) {
+            while (store.compactor.step(SpacePressure.LOW, bytes -> true)) {
                 store.checkUse();
             }
         }

@@ -137,6 +137,21 @@ final class UpkeepTest {
     }
 
     @Test
+    void freesSpaceInTheOpenSegment() {
+        open(1L << 40);
+        done(TestShards.put(engine, BIG));
+        done(TestShards.put(engine, 2));
+        done(engine.delete(TestShards.id(BIG)));
+
+        await().atMost(PATIENCE).until(() -> !Files.exists(TestFolders.segment(folder, 0)));
+
+        assertThat(engine.usedBytes()).isLessThan(20 << 10);
+        byte[] kept = TestShards.bytes(2);
+        assertThat(TestShards.read(engine, 2, 0, kept.length)).isEqualTo(kept);
+        assertThat(folder.resolve(SpaceReserve.FILE_NAME)).isNotEmptyFile();
+    }
+
+    @Test
     void scrubbingFindsDamage() throws IOException {
         open(1L << 40);
         for (int number = 0; number < 30; number++) {

@@ -21,9 +21,13 @@ public record NodeStatus(NodeInfo info, @Nullable Heartbeat heartbeat, long hear
         return heartbeat == null ? info.capacityBytes() : heartbeat.capacityBytes();
     }
 
-    /** How full it is, 0 to 1; 0 when it was not heard. */
+    /** How full it is, 0 to 1, by its capacity or its file system; 0 when it was not heard. */
     public double fill() {
-        return capacityBytes() <= 0 ? 0 : (double) usedBytes() / capacityBytes();
+        if (heartbeat == null) {
+            return 0;
+        }
+        long usableBytes = heartbeat.usableBytes();
+        return heartbeat.isFull() ? 1 : usableBytes <= 0 ? 0 : (double) usedBytes() / usableBytes;
     }
 
     /** What it says is wrong with it; empty when nothing is. */

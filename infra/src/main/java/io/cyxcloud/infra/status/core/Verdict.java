@@ -76,7 +76,7 @@ public record Verdict(State state, List<String> reasons) {
         long unsound =
                 nodes.stream()
                         .filter(node -> node.info().health() == NodeHealth.DEGRADED)
-                        .filter(node -> !node.complaint().isEmpty())
+                        .filter(node -> !node.complaint().isEmpty() && !node.info().full())
                         .count();
         add(
                 bad,
@@ -85,7 +85,7 @@ public record Verdict(State state, List<String> reasons) {
                 "nodes have disks that are not sound");
         add(
                 bad,
-                count(nodes, NodeHealth.DEGRADED) - unsound,
+                count(nodes, NodeHealth.DEGRADED) - unsound - map.fullCount(), // full: an alert
                 "node is slow, or not reached by others",
                 "nodes are slow, or not reached by others");
         add(

@@ -261,7 +261,8 @@ final class RandomUsage {
                         0,
                         count,
                         1,
-                        count * 100L));
+                        count * 100L,
+                        -1));
     }
 
     private void shard() {

@@ -4,6 +4,7 @@ import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveOrdered;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardRedirected;
+import io.cyxcloud.events.chunk.PlacementEvent.StreamAbandoned;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
 import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
@@ -70,6 +71,7 @@ public final class ChunkFold {
                 yield row.withHolders(assign(holders, index, moved.to(), true))
                         .withMove(new ShardMove(index, moved.from(), moved.to()));
             }
+            case StreamAbandoned _ -> row;
         };
     }
 

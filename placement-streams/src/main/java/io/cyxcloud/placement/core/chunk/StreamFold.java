@@ -2,6 +2,7 @@ package io.cyxcloud.placement.core.chunk;
 
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.chunk.StreamEvent;
+import io.cyxcloud.events.chunk.StreamEvent.HistoryTrimmed;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReferenced;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReleased;
 import io.cyxcloud.events.state.SourcePosition;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -97,6 +99,29 @@ public final class StreamFold {
         return row.phase() == StreamPhase.KEPT && row.owners().isEmpty()
                 ? walking(row, StreamPhase.RELEASED, 0, 0, row.nodes(), 0)
                 : row;
+    }
+
+    /** Its writer has given up. A stream that was committed all the same is not affected. */
+    public static StreamRow abandoned(StreamRow row) {
+        return row.sources().isEmpty() ? erased(row) : row;
+    }
+
+    /**
+     * Ends the history window of a stream early if every object partition that referred to it has
+     * trimmed its history past the stream's release. A stream with an owner is never affected.
+     *
+     * @param trims the latest trim of each object partition, by partition
+     */
+    public static StreamRow trimmed(StreamRow row, Map<Integer, HistoryTrimmed> trims) {
+        for (SourcePosition source : row.sources()) {
+            HistoryTrimmed trim = trims.get(source.partition());
+            if (trim == null
+                    || source.offset() > trim.offset()
+                    || row.releasedMs() > trim.beforeMs()) {
+                return row;
+            }
+        }
+        return row.sources().isEmpty() ? row : erased(row);
     }
 
     /** One of its chunks was placed. */

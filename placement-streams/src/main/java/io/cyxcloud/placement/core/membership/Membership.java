@@ -151,6 +151,8 @@ public final class Membership {
         List<NodeEvent> events = new ArrayList<>();
         String complaint = complaint(beat, known.orElse(null), nowMs);
         boolean sound = complaint.isEmpty();
+        boolean full = beat.isFull() && beat.failedReason().isEmpty();
+        NodeDegraded degraded = new NodeDegraded(beat.node(), complaint, nowMs, full);
         if (known.isEmpty()
                 || known.get().isUnder(OrderKind.REMOVED)
                 || isElsewhere(known.get(), beat)) {
@@ -162,24 +164,23 @@ public final class Membership {
                             beat.capacityBytes(),
                             nowMs));
             if (!sound) {
-                events.add(new NodeDegraded(beat.node(), complaint, nowMs));
+                events.add(degraded);
             }
             return events;
         }
         switch (known.get().health()) {
             case HEALTHY -> {
                 if (!sound) {
-                    events.add(new NodeDegraded(beat.node(), complaint, nowMs));
+                    events.add(degraded);
                 }
             }
             case SUSPECTED, FAILED ->
-                    events.add(
-                            sound
-                                    ? new NodeReturned(beat.node(), nowMs)
-                                    : new NodeDegraded(beat.node(), complaint, nowMs));
+                    events.add(sound ? new NodeReturned(beat.node(), nowMs) : degraded);
             case DEGRADED -> {
                 if (sound) {
                     events.add(new NodeReturned(beat.node(), nowMs));
+                } else if (known.get().full() != full) {
+                    events.add(degraded);
                 }
             }
             case DRAINING, OFFLINE, MAINTENANCE -> {} // an operator's order

@@ -69,13 +69,16 @@ public final class NodeFold {
             throw new IllegalStateException("an event of a node that never joined: " + event);
         }
         NodeOrder order = order(old, event, epoch);
+        NodeHealth health = under(order, observed(old, event));
+        boolean full = event instanceof NodeDegraded degraded ? degraded.full() : old.full();
         return new NodeInfo(
                 old.id(),
                 old.location(),
                 old.endpoint(),
                 old.capacityBytes(),
-                under(order, observed(old, event)),
-                order);
+                health,
+                order,
+                full && health == NodeHealth.DEGRADED);
     }
 
     private static @Nullable NodeOrder order(NodeInfo old, NodeEvent event, long epoch) {

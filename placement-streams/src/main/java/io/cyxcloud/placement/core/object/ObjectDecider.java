@@ -14,6 +14,7 @@ import io.cyxcloud.events.object.ObjectCommand.ForVersion;
 import io.cyxcloud.events.object.ObjectCommand.NoteTime;
 import io.cyxcloud.events.object.ObjectCommand.SealBucket;
 import io.cyxcloud.events.object.ObjectCommand.StartUpload;
+import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
 import io.cyxcloud.events.object.ObjectCommand.UnsealBucket;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
@@ -84,7 +85,7 @@ public final class ObjectDecider {
                                             apply.lifecycle(),
                                             apply.notifications()))
                             : Decision.reply(new ObjectAccepted());
-            case NoteTime _ -> Decision.reply(new ObjectAccepted());
+            case NoteTime _, TrimHistory _ -> Decision.reply(new ObjectAccepted());
             case ForKey forKey -> decideForKey(state, forKey, logMs);
         };
     }

@@ -44,6 +44,28 @@ public final class StreamLease {
         return decision;
     }
 
+    /**
+     * The decision, unless it would restore a version from trimmed history, whose shards may be
+     * deleted already. A trim ends such a lease early.
+     *
+     * @param trimmedBeforeMs cutoff of the partition's latest history trim, Unix ms; 0 for none
+     */
+    public static Decision<ObjectEvent, ObjectReply> guardRestore(
+            Decision<ObjectEvent, ObjectReply> decision,
+            ObjectCommand command,
+            long trimmedBeforeMs) {
+        if (!decision.events().isEmpty()
+                && command instanceof CommitObject commit
+                && commit.restoredMs() > 0
+                && commit.restoredMs() < trimmedBeforeMs) {
+            return Decision.reply(
+                    new ObjectRejected(
+                            Rejection.LEASE_EXPIRED,
+                            "history before %d was trimmed".formatted(trimmedBeforeMs)));
+        }
+        return decision;
+    }
+
     /** Streams that were just written; an upload's parts were checked when they came. */
     private static List<StreamManifest> newStreams(ObjectCommand command) {
         if (command instanceof CommitObject commit) {

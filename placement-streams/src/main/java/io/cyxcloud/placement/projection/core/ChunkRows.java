@@ -12,6 +12,7 @@ import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveOrdered;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardRedirected;
+import io.cyxcloud.events.chunk.PlacementEvent.StreamAbandoned;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardEvent.ShardCorrupt;
 import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
@@ -42,6 +43,7 @@ final class ChunkRows {
                                     Tables.SIZE_BYTES.is((long) placed.lengthBytes()),
                                     Tables.SHARD_SIZE_BYTES.is((long) placed.shardSizeBytes()),
                                     Tables.PLACED_AT.is(placed.placedMs())));
+            case StreamAbandoned _ -> {} // ChunkReleased follows for each of its chunks
             case ShardRedirected redirected ->
                     out.put(
                             Tables.SHARD_MOVES,

@@ -72,7 +72,8 @@ class ForegroundPaceTest {
                 0,
                 reads,
                 p99Us,
-                0);
+                0,
+                -1);
     }
 
     @Test

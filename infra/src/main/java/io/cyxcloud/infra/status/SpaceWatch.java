@@ -1,0 +1,47 @@
+package io.cyxcloud.infra.status;
+
+import io.cyxcloud.events.log.EventFeed;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.infra.status.core.NodeSpace;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Follows the heartbeats for the nodes' disk space. Blocking, for one thread. */
+public final class SpaceWatch implements AutoCloseable {
+    /** A node that was silent for longer is left out. */
+    private static final long HEARTBEAT_AGE_MS_MAX = 10_000;
+
+    private record Heard(Heartbeat heartbeat, long atMs) {}
+
+    private final EventFeed feed;
+    private final Map<NodeId, Heard> latest = new HashMap<>();
+
+    public SpaceWatch(KafkaAccess kafka) {
+        long sinceMs = System.currentTimeMillis() - HEARTBEAT_AGE_MS_MAX;
+        this.feed = new EventFeed(kafka, Map.of(Topics.HEARTBEATS, sinceMs));
+    }
+
+    /**
+     * Reads the heartbeats that arrived since the last call.
+     *
+     * @throws io.cyxcloud.events.log.LogUnavailableException if no broker responds
+     */
+    public NodeSpace read() {
+        long nowMs = System.currentTimeMillis();
+        feed.drain(entry -> {
+            if (entry.value() instanceof Heartbeat beat) {
+                latest.put(beat.node(), new Heard(beat, nowMs));
+            }
+        });
+        latest.values().removeIf(heard -> nowMs - heard.atMs > HEARTBEAT_AGE_MS_MAX);
+        return NodeSpace.of(latest.values().stream().map(Heard::heartbeat).toList());
+    }
+
+    @Override
+    public void close() {
+        feed.closeIdle();
+    }
+}

@@ -1,0 +1,31 @@
+package io.cyxcloud.shardstore.disk;
+
+/** How short of space a disk is, which decides how much garbage is worth a compaction. Pure. */
+enum SpacePressure {
+    /** At least a tenth of the space is available. */
+    NONE(100),
+    /** Less than a tenth of the space is available. */
+    LOW(5),
+    /** The disk accepts no more shards. */
+    FULL(1);
+
+    private static final int LOW_DIVISOR = 10;
+
+    private final int garbagePercentMin;
+
+    SpacePressure(int garbagePercentMin) {
+        this.garbagePercentMin = garbagePercentMin;
+    }
+
+    static SpacePressure of(long usedBytes, long availableBytes) {
+        if (availableBytes == 0) {
+            return FULL;
+        }
+        return availableBytes < (usedBytes + availableBytes) / LOW_DIVISOR ? LOW : NONE;
+    }
+
+    /** Share of a segment that must be garbage, given the share configured for an idle disk. */
+    int garbagePercentMin(int configuredPercent) {
+        return Math.min(configuredPercent, garbagePercentMin);
+    }
+}
