@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
 /** Manages the cluster's history window. */
 @Command(
         name = "history",
-        description = "Trim the history of deleted and overwritten objects to free disk space.",
+        description = "Trim the history of deleted objects to free disk space.",
         synopsisSubcommandLabel = "COMMAND")
 @SuppressWarnings("NullAway.Init") // picocli sets the field
 public final class HistoryCommand {

@@ -155,7 +155,8 @@ final class FullFileSystemIT {
         objects.delete(keys.removeFirst());
     }
 
-    private static void completelyFullBroker(Path filler, Objects objects, List<String> keys) throws IOException {
+    private static void completelyFullBroker(Path filler, Objects objects, List<String> keys)
+            throws IOException {
         fillCompletely(filler);
         String key = keys.removeFirst();
         eventually(

@@ -8,9 +8,12 @@ import io.cyxcloud.shardstore.disk.ShardEngine;
 import io.cyxcloud.shardstore.hash.Blake3;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
-import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -70,20 +73,24 @@ final class NodeFaults {
 
     private void flip(String node) throws IOException {
         List<Path> segments;
-        try (Stream<Path> files = Files.walk(cluster.roles().nodeFolder(node))) {
+        try (Stream<Path> files =
+                Files.list(cluster.roles().nodeFolder(node).resolve("segments"))) {
             segments = files.filter(f -> f.toString().endsWith(".seg")).sorted().toList();
         }
         for (int i = random.nextInt(FLIPS_MAX); i >= 0; i--) {
             Path segment = segments.get(random.nextInt(segments.size()));
-            try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
-                if (file.length() == 0) {
+            try (FileChannel file =
+                    FileChannel.open(segment, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+                if (file.size() == 0) {
                     continue;
                 }
-                long at = random.nextLong(file.length());
-                file.seek(at);
-                int old = file.read();
-                file.seek(at);
-                file.write(old ^ (1 << random.nextInt(Byte.SIZE)));
+                long at = random.nextLong(file.size());
+                ByteBuffer one = ByteBuffer.allocate(1);
+                file.read(one, at);
+                one.put(0, (byte) (one.get(0) ^ (1 << random.nextInt(Byte.SIZE))));
+                file.write(one.clear(), at);
+            } catch (NoSuchFileException e) {
+                LOG.info("{} was compacted meanwhile", segment);
             }
         }
     }

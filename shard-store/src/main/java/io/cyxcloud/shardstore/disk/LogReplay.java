@@ -2,6 +2,8 @@ package io.cyxcloud.shardstore.disk;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.file.NoSuchFileException;
 
 /** Visits the records of a stretch of the log, headers only. */
 final class LogReplay {
@@ -17,7 +19,14 @@ final class LogReplay {
                 }
                 long start = segment.getKey() == from.segment() ? from.offset() : 0;
                 long end = segment.getKey() == to.segment() ? to.offset() : segment.getValue();
-                var _ = scan.scan(new LogPoint(segment.getKey(), start), end, visitor);
+                try {
+                    var _ = scan.scan(new LogPoint(segment.getKey(), start), end, visitor);
+                } catch (NoSuchFileException | ClosedChannelException e) {
+                    if (files.sizes().containsKey(segment.getKey())) {
+                        throw e;
+                    }
+                    // compaction removed the segment meanwhile
+                }
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

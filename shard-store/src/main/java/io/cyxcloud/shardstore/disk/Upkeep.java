@@ -1,10 +1,10 @@
 package io.cyxcloud.shardstore.disk;
 
-import java.util.function.Supplier;
 import java.io.IOException;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +34,8 @@ final class Upkeep {
     private long probedNanos = System.nanoTime();
 
     /**
-     * @param space restores the space reserve if it fits, and reports how short of space the disk is
+     * @param space restores the space reserve if it fits, and reports how short of space the disk
+     *     is
      */
     Upkeep(
             String name,

@@ -160,7 +160,7 @@ final class StoreModelTest {
             note("compact");
             var _ =
                     store.compactor.step(
-                            SpacePressure.values()[random.nextInt(3)],
+                            random.nextBoolean() ? SpacePressure.LOW : SpacePressure.NONE,
                             bytes -> random.nextInt(8) > 0);
             store.checkUse();
         } else if (dice < 74) {

@@ -39,11 +39,35 @@ final class NodeSpaceTest {
     private static NodeSpace space(int count, long usedBytes, long availableBytes) {
         return new NodeSpace(
                 IntStream.range(0, 14)
-                        .mapToObj(i -> i < count ? beat(i, usedBytes, availableBytes, "") : beat(i, 10, 90, ""))
+                        .mapToObj(i ->
+                                i < count
+                                        ? beat(i, usedBytes, availableBytes, "")
+                                        : beat(i, 10, 90, ""))
                         .toList());
     }
 
     private static Heartbeat beat(int node, long usedBytes, long availableBytes, String degraded) {
-        return new Heartbeat(new NodeId("n" + node), new NodeLocation("dc", "r"), new NodeEndpoint("localhost", 1), 100, usedBytes, 0, 1, 1, degraded, "test", 1, "", 0, 0, 0, 0, usedBytes, 0, 0, 0, availableBytes);
+        return new Heartbeat(
+                new NodeId("n" + node),
+                new NodeLocation("dc", "r"),
+                new NodeEndpoint("localhost", 1),
+                100,
+                usedBytes,
+                0,
+                1,
+                1,
+                degraded,
+                "test",
+                1,
+                "",
+                0,
+                0,
+                0,
+                0,
+                usedBytes,
+                0,
+                0,
+                0,
+                availableBytes);
     }
 }
