@@ -34,7 +34,7 @@
     <apicurio.version>3.1.7</apicurio.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <flyway.version>13.12.0</flyway.version>
-    <aws.version>2.57.8</aws.version>
+    <aws.version>2.59.7</aws.version>
     <jmh.version>1.37</jmh.version>
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
