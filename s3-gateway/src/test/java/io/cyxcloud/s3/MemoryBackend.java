@@ -3,6 +3,7 @@ package io.cyxcloud.s3;
 import io.cyxcloud.events.bucket.Lifecycle;
 import io.cyxcloud.ingest.InlineBodies;
 import io.cyxcloud.ingest.seal.FileKeyProvider;
+import io.cyxcloud.placement.client.Metadata;
 import io.cyxcloud.s3.body.RequestBody;
 import io.cyxcloud.s3.core.Credential;
 import io.cyxcloud.s3.core.Credentials;
@@ -15,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 
 /** What a dispatcher works on without a network. */
 final class MemoryBackend {
@@ -37,6 +39,27 @@ final class MemoryBackend {
                 customerKeysInClear,
                 Lifecycle.DAY_MS,
                 Set.of(),
+                0);
+    }
+
+    /** One whose commands depend only on the requests: no body is encrypted into a command. */
+    static Backend reproducible(Metadata metadata, Path masterKey, long nowMs, Supplier<UUID> ids)
+            throws IOException {
+        MemoryStreams streams = new MemoryStreams();
+        return new Backend(
+                metadata,
+                streams,
+                streams,
+                new InlineBodies(FileKeyProvider.open(masterKey)),
+                0,
+                Regions.of("us-east-1"),
+                () -> nowMs,
+                ids,
+                Ownership.BUCKET_OWNER_ENFORCED,
+                Credentials.of(Credential.root("k", "s", "root", "root")),
+                false,
+                Lifecycle.DAY_MS,
+                Set.of("target"),
                 0);
     }
 

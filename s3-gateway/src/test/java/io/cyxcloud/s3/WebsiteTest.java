@@ -127,6 +127,15 @@ class WebsiteTest {
     }
 
     @Test
+    void aStaleIfRangeGivesTheWholePage() throws IOException {
+        set(BucketSetting.WEBSITE, PAGES);
+        Map<String, String> stale = Map.of("range", "bytes=3-", "if-range", "\"stale\"");
+        assertThat(send("GET", "site.web.localhost", "/", stale).status()).isEqualTo(200);
+        assertThat(send("GET", "site.web.localhost", "/", Map.of("range", "bytes=3-")).status())
+                .isEqualTo(206);
+    }
+
+    @Test
     void visitorsAreSentElsewhere() throws IOException {
         set(BucketSetting.WEBSITE, PAGES);
         assertThat(visit("/moved")).isEqualTo("301 /docs/");

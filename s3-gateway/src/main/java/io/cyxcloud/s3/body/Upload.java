@@ -19,6 +19,7 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,6 +92,12 @@ public final class Upload implements BodySource {
                     wire.showsItsEnd()
                             ? RequestBody.UNKNOWN_LENGTH
                             : checkLength(wire.lengthBytes());
+            long decoded = decodedLength(headers);
+            if (decoded != RequestBody.UNKNOWN_LENGTH && decoded != length) {
+                // Otherwise the chunk framing would be stored as part of the object.
+                throw S3Error.INVALID_REQUEST.failure(
+                        "An aws-chunked body needs a STREAMING- value in x-amz-content-sha256.");
+            }
             return new Upload(wire, null, checks, length);
         }
         long length = checkLength(decodedLength(headers));
@@ -235,7 +242,19 @@ public final class Upload implements BodySource {
                     .with("CalculatedDigest", md5Hex);
         }
         checkSha256();
+        checkTrailers();
         return new Digests(md5Hex, checkedChecksum());
+    }
+
+    /** Only the checksum that x-amz-trailer announced is verified, so no other may be present. */
+    private void checkTrailers() {
+        ChecksumAlgorithm announced = checks.checksum() == null ? checks.algorithm() : null;
+        for (String name : framed == null ? Set.<String>of() : framed.trailers().keySet()) {
+            if (announced == null || !announced.header().equals(name)) {
+                throw S3Error.MALFORMED_TRAILER.failure(
+                        "The trailer " + name + " was not announced in x-amz-trailer.");
+            }
+        }
     }
 
     private void checkSha256() {

@@ -42,15 +42,12 @@ public sealed interface AskedEncryption {
     static AskedEncryption of(Headers headers) {
         String method = headers.first(METHOD);
         CustomerKey customer = CustomerKey.of(headers);
-        if (customer != null) {
-            if (method != null) {
-                throw invalid(
-                        METHOD,
-                        method,
-                        "Server Side Encryption with Customer provided key is incompatible with the"
-                                + " encryption method specified");
-            }
-            return new ByCustomerKey(customer);
+        if (customer != null && method != null) {
+            throw invalid(
+                    METHOD,
+                    method,
+                    "Server Side Encryption with Customer provided key is incompatible with the"
+                            + " encryption method specified");
         }
         boolean bucketKey = "true".equalsIgnoreCase(headers.first(BUCKET_KEY));
         if ("aws:kms".equals(method)) {
@@ -72,6 +69,9 @@ public sealed interface AskedEncryption {
                         "Server Side Encryption with AWS KMS managed key requires HTTP header"
                                 + " x-amz-server-side-encryption : aws:kms");
             }
+        }
+        if (customer != null) {
+            return new ByCustomerKey(customer);
         }
         return method == null ? new Unsaid(bucketKey) : new ByOwnKey();
     }

@@ -229,8 +229,8 @@ public final class AwsChunkedDecoder {
         String value = text.substring(colon + 1).strip();
         if (name.equals(TRAILER_SIGNATURE) && signer != null) {
             verifyTrailer(signer, value);
-        } else {
-            trailers.put(name, value);
+        } else if (trailers.put(name, value) != null) {
+            throw S3Error.MALFORMED_TRAILER.failure();
         }
     }
 

@@ -25,7 +25,7 @@ public record CopySource(String bucket, String key, @Nullable VersionName versio
             version = ObjectNames.version(text.substring(mark + "?versionId=".length()));
             text = text.substring(0, mark);
         }
-        String path = UriCodec.decode(text);
+        String path = UriCodec.decodeQuery(text); // S3 reads a plus as a space here
         path = path.startsWith("/") ? path.substring(1) : path; // the first slash was encoded
         int slash = path.indexOf('/');
         if (slash <= 0 || slash == path.length() - 1) {

@@ -18,6 +18,9 @@ public final class CustomerKey {
     private static final Pattern KEY_LINE =
             Pattern.compile("(?m)^((?:%s|%s)key):.*$".formatted(OF_REQUEST, OF_SOURCE));
 
+    private static final Pattern KEY_PARAMETER =
+            Pattern.compile("(-customer-key=)[^&\\n]*", Pattern.CASE_INSENSITIVE);
+
     private final byte[] key;
     private final String md5;
 
@@ -52,7 +55,8 @@ public final class CustomerKey {
 
     /** A canonical request as it may be told: clients write errors into their logs. */
     static String hidden(String canonical) {
-        return KEY_LINE.matcher(canonical).replaceAll("$1:(hidden)");
+        String headersHidden = KEY_LINE.matcher(canonical).replaceAll("$1:(hidden)");
+        return KEY_PARAMETER.matcher(headersHidden).replaceAll("$1(hidden)");
     }
 
     @Override

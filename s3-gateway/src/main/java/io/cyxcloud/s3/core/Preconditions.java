@@ -47,6 +47,24 @@ public final class Preconditions {
         return unchanged ? Outcome.NOT_MODIFIED : Outcome.PROCEED;
     }
 
+    /**
+     * Evaluates If-Range (RFC 9110, 13.1.5): whether the Range header applies. It does if there is
+     * no If-Range, or if its value is this ETag (strong comparison) or exactly this Last-Modified.
+     *
+     * @param etag of the object, without quotes
+     * @param modifiedMs Unix ms
+     */
+    public static boolean rangeApplies(Headers headers, String etag, long modifiedMs) {
+        String validator = headers.first("if-range");
+        if (validator == null) {
+            return true;
+        }
+        Long dateMs = HttpDate.parse(validator);
+        return dateMs == null
+                ? !validator.startsWith("W/") && unquote(validator).equals(etag)
+                : Math.floorDiv(dateMs, 1000L) == Math.floorDiv(modifiedMs, 1000L);
+    }
+
     /** Whether a list of entity tags, or the star, names this one. */
     public static boolean matches(String list, String etag) {
         return list.equals("*")

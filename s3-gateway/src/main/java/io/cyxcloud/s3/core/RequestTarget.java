@@ -8,7 +8,7 @@ public final class RequestTarget {
     private static final String CUT = "...[truncated]";
     private static final Pattern SECRETS =
             Pattern.compile(
-                    "((?:X-Amz-Signature|X-Amz-Security-Token|Signature)=)[^&]*",
+                    "((?:X-Amz-Signature|X-Amz-Security-Token|Signature|-customer-key)=)[^&]*",
                     Pattern.CASE_INSENSITIVE);
 
     private RequestTarget() {}

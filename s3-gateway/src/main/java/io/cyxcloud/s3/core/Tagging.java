@@ -24,6 +24,15 @@ public final class Tagging {
         if (set == null) {
             throw S3Error.MALFORMED_XML.failure();
         }
+        return parse(set, tagsMax);
+    }
+
+    /**
+     * Reads the Tag children of an element.
+     *
+     * @throws S3Exception MalformedXML, InvalidTag
+     */
+    public static Map<String, String> parse(XmlElement set, int tagsMax) {
         Map<String, String> tags = new TreeMap<>();
         for (XmlElement tag : set.all("Tag")) {
             String key = tag.childText("Key");

@@ -33,6 +33,8 @@ final class CompleteMultipartUpload implements OperationHandler {
 
     private static final int PARTS_PAGE = 1000;
 
+    private static final String OBJECT_SIZE = "x-amz-mp-object-size";
+
     /** A part as the client lists it, with the checksums that it gives. */
     private record Listed(PartReference reference, Map<String, String> checksums) {}
 
@@ -49,8 +51,9 @@ final class CompleteMultipartUpload implements OperationHandler {
         if (listed.isEmpty() || listed.size() > UploadPart.NUMBER_MAX) {
             throw S3Error.MALFORMED_XML.failure();
         }
-        if (listed.stream().anyMatch(part -> !part.checksums().isEmpty())) {
-            checkChecksums(call, bucket, upload, listed);
+        if (call.headers().has(OBJECT_SIZE)
+                || listed.stream().anyMatch(part -> !part.checksums().isEmpty())) {
+            checkParts(call, bucket, upload, listed);
         }
         call.requireRoom(1, 0); // the parts were let in
         Backend backend = call.backend();
@@ -76,6 +79,9 @@ final class CompleteMultipartUpload implements OperationHandler {
                                         backend.nowMs().getAsLong(),
                                         expected));
         ObjectReply.ObjectWritten written = written(call, bucket, upload, reply);
+        if (template == null) {
+            checkCompleted(call, written);
+        }
         Map<String, String> headers = new TreeMap<>(VersionParameter.ofNew(written.name()));
         headers.putAll(key == null ? BodyKey.answer(written.encryption()) : key.answer());
         headers.putAll(LifecycleText.headers(written.expiry()));
@@ -112,8 +118,10 @@ final class CompleteMultipartUpload implements OperationHandler {
                 : null;
     }
 
-    /** The checksums that the client lists are those of the parts. */
-    private static void checkChecksums(
+    /**
+     * Verifies the listed checksums and the object size. The ETags pin the parts until the commit.
+     */
+    private static void checkParts(
             S3Call call, BucketId bucket, UploadId upload, List<Listed> listed) {
         Map<Integer, UploadPart> parts = new TreeMap<>();
         int after = 0;
@@ -130,14 +138,40 @@ final class CompleteMultipartUpload implements OperationHandler {
             }
             more = page.get().truncated();
         }
+        long sizeBytes = 0;
         for (Listed claim : listed) {
             UploadPart part = parts.get(claim.reference().number());
-            claim.checksums()
-                    .forEach((name, value) -> {
-                        if (part == null || !value.equals(part.checksums().get(name))) {
-                            throw S3Error.INVALID_PART.failure();
-                        }
-                    });
+            if (part == null
+                    || !part.etag().equals(claim.reference().etag())
+                    || !part.checksums().entrySet().containsAll(claim.checksums().entrySet())) {
+                throw S3Error.INVALID_PART.failure();
+            }
+            sizeBytes += part.sizeBytes();
+        }
+        checkSize(call, sizeBytes);
+    }
+
+    private static void checkSize(S3Call call, long sizeBytes) {
+        String expected = call.headers().first(OBJECT_SIZE);
+        if (expected != null && !expected.equals(Long.toString(sizeBytes))) {
+            throw S3Error.INVALID_REQUEST.failure(
+                    "%s is %s, but the listed parts have %d bytes."
+                            .formatted(OBJECT_SIZE, expected, sizeBytes));
+        }
+    }
+
+    /** A repeated completion succeeds only if its size and checksum describe the stored object. */
+    private static void checkCompleted(S3Call call, ObjectReply.ObjectWritten version) {
+        checkSize(call, version.sizeBytes());
+        for (ChecksumAlgorithm algorithm : ChecksumAlgorithm.values()) {
+            String expected = call.headers().first(algorithm.header());
+            String stored = version.checksums().getOrDefault(algorithm.name(), "");
+            // A composite checksum may be sent without its "-N" suffix.
+            if (expected != null
+                    && !stored.equals(expected)
+                    && !stored.startsWith(expected + "-")) {
+                throw Failures.of(Rejection.BAD_DIGEST, "");
+            }
         }
     }
 

@@ -16,7 +16,6 @@ import io.cyxcloud.s3.core.CopySource;
 import io.cyxcloud.s3.core.ObjectHeaders;
 import io.cyxcloud.s3.core.ObjectNames;
 import io.cyxcloud.s3.core.S3Error;
-import io.cyxcloud.s3.core.UnsupportedHeaders;
 import io.cyxcloud.s3.core.lifecycle.LifecycleText;
 import java.io.IOException;
 import java.util.Set;
@@ -28,7 +27,6 @@ final class CopyObject implements OperationHandler {
     @Override
     public Reply handle(S3Call call) throws IOException {
         ObjectNames.checkKey(call.key());
-        UnsupportedHeaders.check(call.headers());
         boolean replace = isReplaced(call, "x-amz-metadata-directive");
         StorageClass storageClass = Parameters.storageClass(call.headers());
         WriteCondition condition = Parameters.writeCondition(call.headers());

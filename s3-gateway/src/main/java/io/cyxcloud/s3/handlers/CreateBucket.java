@@ -12,12 +12,15 @@ import io.cyxcloud.placement.client.Metadata;
 import io.cyxcloud.s3.core.ObjectNames;
 import io.cyxcloud.s3.core.Regions;
 import io.cyxcloud.s3.core.S3Error;
-import io.cyxcloud.s3.core.UnsupportedHeaders;
+import io.cyxcloud.s3.core.Tagging;
 import io.cyxcloud.s3.core.XmlElement;
 import io.cyxcloud.s3.core.acl.AclHeaders;
 import io.cyxcloud.s3.core.acl.Ownership;
+import io.cyxcloud.s3.core.policy.Action;
 import io.cyxcloud.s3.core.policy.BucketAcls;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /** CreateBucket. */
 final class CreateBucket implements OperationHandler {
     private static final int DOCUMENT_BYTES_MAX = 64 << 10;
+    private static final String ROOT = "CreateBucketConfiguration";
     private static final String OWNERSHIP = "x-amz-object-ownership";
 
     /** Where a bucket one owns may be created again, as S3 has always let it. */
@@ -32,14 +36,19 @@ final class CreateBucket implements OperationHandler {
 
     /** What a new bucket would be like. */
     private record Asked(
-            String location, boolean locked, @Nullable String ownership, AccessList list) {}
+            String location,
+            boolean locked,
+            @Nullable String ownership,
+            AccessList list,
+            @Nullable Bytes tags) {}
 
     @Override
     public Reply handle(S3Call call) throws IOException {
         String name = call.bucketName();
         ObjectNames.checkBucket(name);
-        UnsupportedHeaders.check(call.headers());
-        String location = location(call);
+        XmlElement configuration = configuration(call);
+        String location = location(call, configuration);
+        Bytes tags = tags(call, configuration);
         Backend backend = call.backend();
         String owner = call.caller().ownerId();
         String asked = call.headers().first(OWNERSHIP);
@@ -61,13 +70,17 @@ final class CreateBucket implements OperationHandler {
                                         bucketLimit(call)));
         switch (reply) {
             case BucketReply.BucketRejected rejected ->
-                    answerRejected(call, name, rejected, new Asked(location, locked, asked, list));
+                    answerRejected(
+                            call, name, rejected, new Asked(location, locked, asked, list, tags));
             // a client that hears nothing of this has a bucket that is its own alone
             case BucketReply.BucketDone done -> {
                 BucketOwnership.set(call, done.row(), ownership);
                 Bytes document = BucketAclDocument.of(list);
                 if (document != null) {
                     BucketDocument.set(call, done.row(), BucketSetting.ACL, document);
+                }
+                if (tags != null) {
+                    BucketDocument.set(call, done.row(), BucketSetting.TAGGING, tags);
                 }
             }
         }
@@ -99,8 +112,13 @@ final class CreateBucket implements OperationHandler {
         }
         Regions regions = call.backend().regions();
         boolean isElsewhere = !regions.named(row.location()).equals(regions.named(asked.location));
+        boolean lacksTags =
+                asked.tags != null
+                        && metadata.setting(name, BucketSetting.TAGGING)
+                                .filter(stored -> stored.document().equals(asked.tags))
+                                .isEmpty();
         // the bucket there is may have no lock, and is not given one for good by the way
-        if (asked.locked || isElsewhere || !regions.own().equals(LENIENT_REGION)) {
+        if (asked.locked || lacksTags || isElsewhere || !regions.own().equals(LENIENT_REGION)) {
             throw S3Error.BUCKET_ALREADY_OWNED_BY_YOU.failure().with("BucketName", name);
         }
     }
@@ -128,16 +146,32 @@ final class CreateBucket implements OperationHandler {
         return asked == null ? owners : asked;
     }
 
+    /** The request's document; an empty one if there is no body. */
+    private static XmlElement configuration(S3Call call) throws IOException {
+        boolean hasBody = call.body().lengthBytes() > 0 || call.body().showsItsEnd();
+        byte[] document = hasBody ? call.document(DOCUMENT_BYTES_MAX) : new byte[0];
+        return document.length == 0
+                ? new XmlElement(ROOT, "", List.of())
+                : XmlElement.parse(document, ROOT);
+    }
+
+    /** The tags as PutBucketTagging would store them; null if there are none. */
+    private static @Nullable Bytes tags(S3Call call, XmlElement configuration) {
+        XmlElement listed = configuration.child("Tags");
+        Map<String, String> tags =
+                listed == null ? Map.of() : Tagging.parse(listed, Tagging.BUCKET_TAGS_MAX);
+        if (tags.isEmpty()) {
+            return null;
+        }
+        Need tagging = new Need(Action.PUT_BUCKET_TAGGING, null, null, false);
+        if (call.access().denies(call.bucketName(), List.of(tagging))) {
+            throw S3Error.ACCESS_DENIED.failure();
+        }
+        return Bytes.copyOf(Tagging.document(tags).getBytes(StandardCharsets.UTF_8));
+    }
+
     /** The location constraint; empty when none is given. */
-    private static String location(S3Call call) throws IOException {
-        if (call.body().lengthBytes() <= 0) {
-            return "";
-        }
-        byte[] document = call.document(DOCUMENT_BYTES_MAX);
-        if (document.length == 0) {
-            return "";
-        }
-        XmlElement configuration = XmlElement.parse(document, "CreateBucketConfiguration");
+    private static String location(S3Call call, XmlElement configuration) {
         @Nullable String location = configuration.childText("LocationConstraint");
         if (location == null || location.isBlank()) {
             return "";

@@ -8,7 +8,6 @@ import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.s3.core.ObjectHeaders;
 import io.cyxcloud.s3.core.ObjectNames;
-import io.cyxcloud.s3.core.UnsupportedHeaders;
 import io.cyxcloud.s3.core.UploadChecksums;
 import io.cyxcloud.s3.core.XmlWriter;
 import io.cyxcloud.s3.core.lifecycle.LifecycleText;
@@ -20,7 +19,6 @@ final class CreateMultipartUpload implements OperationHandler {
     @Override
     public Reply handle(S3Call call) {
         ObjectNames.checkKey(call.key());
-        UnsupportedHeaders.check(call.headers());
         StorageClass storageClass = Parameters.storageClass(call.headers());
         ObjectHeaders meta = ObjectHeaders.of(call.headers());
         WriteExtras extras = WriteExtras.of(call);

@@ -48,8 +48,7 @@ final class DeleteObjects implements OperationHandler {
             throw S3Error.INVALID_REQUEST.failure(
                     "Missing required header for this request: Content-MD5");
         }
-        byte[] document = upload.readAll(DOCUMENT_BYTES_MAX);
-        upload.finish();
+        byte[] document = call.read(upload, DOCUMENT_BYTES_MAX);
         XmlElement request = XmlElement.parse(document, "Delete");
         List<XmlElement> objects = request.all("Object");
         if (objects.isEmpty() || objects.size() > KEYS_MAX) {
@@ -61,7 +60,7 @@ final class DeleteObjects implements OperationHandler {
                 throw S3Error.MALFORMED_XML.failure();
             }
         }
-        boolean quiet = "true".equals(request.childText("Quiet"));
+        boolean quiet = Boolean.parseBoolean(String.valueOf(request.childText("Quiet")).strip());
         return Reply.xml(result(deleteAll(call, bucket, objects), quiet));
     }
 
@@ -103,9 +102,6 @@ final class DeleteObjects implements OperationHandler {
         try {
             ObjectNames.checkKey(key);
             VersionName named = version == null ? null : ObjectNames.version(version);
-            if (object.child("LastModifiedTime") != null || object.child("Size") != null) {
-                throw S3Error.NOT_IMPLEMENTED.failure();
-            }
             call.require(
                     Needs.ofDelete(call.headers(), key, version, object.childText("ETag") != null));
             ObjectAccepted accepted =

@@ -1,16 +1,16 @@
 package io.cyxcloud.s3.handlers;
 
-import io.cyxcloud.s3.core.Operation;
 import io.cyxcloud.s3.core.S3Error;
 import io.cyxcloud.s3.core.S3Exception;
 import io.cyxcloud.s3.core.XmlWriter;
+import io.cyxcloud.s3.core.api.S3Api;
 
 /** Reads of settings that no bucket has here, answered as S3 answers when they were never made. */
 final class GetBucketSetting implements OperationHandler {
     @Override
     public Reply handle(S3Call call) {
         String name = call.bucketRow().name();
-        String setting = Operation.subresource(call.query());
+        String setting = S3Api.subresource(call.query());
         return switch (setting == null ? "" : setting) {
             case "accelerate" -> document("AccelerateConfiguration");
             case "requestPayment" ->

@@ -28,9 +28,6 @@ final class InventoryConfigurations implements OperationHandler {
         String id = call.query().first("id");
         BucketRow bucket = call.bucketRow();
         if (id == null) {
-            if (!call.head().method().equals("GET")) {
-                throw S3Error.INVALID_ARGUMENT.failure("Missing the parameter id");
-            }
             return Reply.xml(of(call, bucket).list());
         }
         return switch (call.head().method()) {

@@ -13,7 +13,8 @@ final class ListObjectsV2 implements OperationHandler {
         String token = call.query().first("continuation-token");
         String from =
                 token == null || token.isEmpty() ? startAfter : ContinuationToken.decode(token);
-        boolean withOwner = "true".equals(call.query().first("fetch-owner"));
+        boolean withOwner =
+                Boolean.parseBoolean(Parameters.text(call.query(), "fetch-owner").strip());
         ObjectPage page = listing.fetch(call, from);
         XmlWriter xml = XmlWriter.document("ListBucketResult").text("Name", call.bucketName());
         listing.writeParameters(xml);

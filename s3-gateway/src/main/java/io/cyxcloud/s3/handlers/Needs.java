@@ -6,6 +6,7 @@ import io.cyxcloud.s3.core.Operation;
 import io.cyxcloud.s3.core.RequestHead;
 import io.cyxcloud.s3.core.S3Error;
 import io.cyxcloud.s3.core.acl.AclHeaders;
+import io.cyxcloud.s3.core.api.S3Api;
 import io.cyxcloud.s3.core.policy.Action;
 import java.util.ArrayList;
 import java.util.List;
@@ -267,7 +268,7 @@ final class Needs {
     }
 
     private Action setting() {
-        String name = Operation.subresource(head.query());
+        String name = S3Api.subresource(head.query());
         return switch (name == null ? "" : name) {
             case "accelerate" ->
                     byMethod(

@@ -129,8 +129,11 @@ final class ObjectReads {
                         "Cannot specify both Range header and partNumber query parameter");
             }
             chosen = part(version, Parameters.partNumber(call.query()), headers);
-        } else {
+        } else if (Preconditions.rangeApplies(
+                call.headers(), version.etag(), version.modifiedMs())) {
             chosen = ByteRange.of(range, size);
+        } else {
+            chosen = new ByteRange.Whole();
         }
         return switch (chosen) {
             case ByteRange.Whole _ -> {

@@ -96,6 +96,7 @@ final class Parameters {
                     "If-Match and If-None-Match may not be used together");
         }
         if (ifNoneMatch != null) {
+            requireOneEtag(ifNoneMatch);
             return ifNoneMatch.equals("*")
                     ? new WriteCondition.IfAbsent()
                     : new WriteCondition.IfAbsent(Preconditions.unquote(ifNoneMatch));
@@ -107,7 +108,16 @@ final class Parameters {
         if (ifMatch == null) {
             return new WriteCondition.Always();
         }
+        requireOneEtag(ifMatch);
         return new WriteCondition.IfEtag(Preconditions.unquote(ifMatch));
+    }
+
+    /** A list would be compared as one ETag, which never matches. */
+    private static void requireOneEtag(String condition) {
+        if (condition.contains(",")) {
+            throw S3Error.NOT_IMPLEMENTED.failure(
+                    "A conditional write accepts one ETag or *, not a list.");
+        }
     }
 
     static S3Exception invalid(String name, String value, String message) {

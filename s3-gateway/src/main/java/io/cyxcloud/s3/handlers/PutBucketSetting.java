@@ -1,8 +1,8 @@
 package io.cyxcloud.s3.handlers;
 
-import io.cyxcloud.s3.core.Operation;
 import io.cyxcloud.s3.core.S3Error;
 import io.cyxcloud.s3.core.XmlElement;
+import io.cyxcloud.s3.core.api.S3Api;
 import java.io.IOException;
 
 /**
@@ -16,7 +16,7 @@ final class PutBucketSetting implements OperationHandler {
     public Reply handle(S3Call call) throws IOException {
         var _ = call.bucketRow();
         byte[] document = call.document(DOCUMENT_BYTES_MAX);
-        return "accelerate".equals(Operation.subresource(call.query()))
+        return "accelerate".equals(S3Api.subresource(call.query()))
                 ? settled(document, "AccelerateConfiguration", "Status", "Suspended", "Enabled")
                 : settled(
                         document,

@@ -14,10 +14,10 @@ import io.cyxcloud.s3.core.ChecksumAlgorithm;
 import io.cyxcloud.s3.core.ObjectHeaders;
 import io.cyxcloud.s3.core.ObjectNames;
 import io.cyxcloud.s3.core.Operation;
-import io.cyxcloud.s3.core.UnsupportedHeaders;
 import io.cyxcloud.s3.core.lifecycle.LifecycleText;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** PutObject: the bytes first, then the one command that makes them an object. */
@@ -25,7 +25,6 @@ final class PutObject implements OperationHandler {
     @Override
     public Reply handle(S3Call call) throws IOException {
         ObjectNames.checkKey(call.key());
-        UnsupportedHeaders.check(call.headers());
         StorageClass storageClass = Parameters.storageClass(call.headers());
         WriteCondition condition = Parameters.writeCondition(call.headers());
         ObjectHeaders meta = ObjectHeaders.of(call.headers());
@@ -33,6 +32,7 @@ final class PutObject implements OperationHandler {
         BodyKey key = BodyKey.ofNew(call);
         Backend backend = key.writing(call, meta, extras.tags());
         Upload upload = call.upload();
+        CopyReads.algorithms(call, Set.of()).forEach(upload::compute);
         BucketId bucket = call.bucket();
         boolean isKnown = upload.lengthBytes() != RequestBody.UNKNOWN_LENGTH;
         call.requireRoom(1, isKnown ? upload.lengthBytes() : 0);

@@ -2,10 +2,10 @@ package io.cyxcloud.s3.handlers;
 
 import io.cyxcloud.s3.core.AskedEncryption;
 import io.cyxcloud.s3.core.CopySource;
-import io.cyxcloud.s3.core.Operation;
 import io.cyxcloud.s3.core.Peer;
 import io.cyxcloud.s3.core.RequestHead;
 import io.cyxcloud.s3.core.Tagging;
+import io.cyxcloud.s3.core.api.S3Api;
 import io.cyxcloud.s3.core.policy.Action;
 import io.cyxcloud.s3.core.policy.ConditionKey;
 import io.cyxcloud.s3.core.policy.ConditionValues;
@@ -154,7 +154,7 @@ record RequestValues(RequestHead head, Requester requester, Peer peer, long nowM
     }
 
     private @Nullable String subresource() {
-        return Operation.subresource(head.query());
+        return S3Api.subresource(head.query());
     }
 
     /** A parameter of a listing; the same name means nothing elsewhere. */

@@ -24,6 +24,7 @@ import io.cyxcloud.s3.core.S3Error;
 import io.cyxcloud.s3.core.S3Exception;
 import io.cyxcloud.s3.core.SigV4;
 import io.cyxcloud.s3.core.UriCodec;
+import io.cyxcloud.s3.core.api.ApiOperation;
 import io.cyxcloud.s3.core.policy.Action;
 import io.cyxcloud.s3.core.policy.BucketAcls;
 import java.util.List;
@@ -36,12 +37,14 @@ import org.jspecify.annotations.Nullable;
  * A request, authenticated or from nobody in particular. No bucket comes out of it that the sender
  * may not use for what the request needs. One thread at a time.
  *
+ * @param api the request members that its operation accepts
  * @param needs the actions that it needs to be allowed on the bucket it is addressed to
  * @param encryption what buckets have as default
  * @param quotas what they may hold
  * @param notes for whoever tells of it afterwards
  */
 record S3Call(
+        ApiOperation api,
         RequestHead head,
         Resource resource,
         Authentication signature,
@@ -309,9 +312,11 @@ record S3Call(
         return read(Upload.withoutChecksum(body, headers(), signature), bytesMax);
     }
 
-    private static byte[] read(Upload upload, int bytesMax) throws java.io.IOException {
+    /** Reads a small body, and checks its digests and its XML elements. */
+    byte[] read(Upload upload, int bytesMax) throws java.io.IOException {
         byte[] document = upload.readAll(bytesMax);
         upload.finish();
+        api.checkDocument(document);
         return document;
     }
 }

@@ -15,6 +15,8 @@ import io.cyxcloud.s3.core.S3Error;
 import io.cyxcloud.s3.core.S3Exception;
 import io.cyxcloud.s3.core.SigV4;
 import io.cyxcloud.s3.core.Tagging;
+import io.cyxcloud.s3.core.api.ApiRequest;
+import io.cyxcloud.s3.core.api.S3Api;
 import io.cyxcloud.s3.core.form.PostSignature;
 import io.cyxcloud.s3.core.website.WebsiteGrammar;
 import java.io.IOException;
@@ -149,14 +151,16 @@ public final class S3Dispatcher {
     }
 
     private Reply answer(
-            RequestHead head,
+            RequestHead sent,
             Resource resource,
             Authentication signature,
             RequestBody body,
             Peer peer,
             RequestNotes notes)
             throws IOException {
-        Operation operation = Operation.of(head.method(), resource, head.query(), head.headers());
+        ApiRequest request = S3Api.resolve(sent, resource);
+        RequestHead head = request.head();
+        Operation operation = request.operation();
         notes.note(operation);
         notes.note(resource);
         notes.note(signature);
@@ -170,6 +174,7 @@ public final class S3Dispatcher {
                 new Access(policies, signature, head, peer, backend.nowMs().getAsLong(), staleOk);
         S3Call call =
                 new S3Call(
+                        request.api(),
                         head,
                         resource,
                         signature,
@@ -181,6 +186,7 @@ public final class S3Dispatcher {
                         quotas,
                         notes);
         admit(call, operation);
+        request.api().checkHeaders(head.headers(), body.lengthBytes());
         Reply reply = handled(call, operation, handler);
         forgetChanged(call, operation);
         return reply;

@@ -13,7 +13,6 @@ import io.cyxcloud.s3.core.ByteRange;
 import io.cyxcloud.s3.core.ChecksumAlgorithm;
 import io.cyxcloud.s3.core.CopySource;
 import io.cyxcloud.s3.core.S3Error;
-import io.cyxcloud.s3.core.UnsupportedHeaders;
 import java.io.IOException;
 import java.util.Set;
 
@@ -23,7 +22,6 @@ final class UploadPartCopy implements OperationHandler {
 
     @Override
     public Reply handle(S3Call call) throws IOException {
-        UnsupportedHeaders.check(call.headers());
         int number = Parameters.partNumber(call.query());
         UploadId uploadId = Parameters.uploadId(call.query());
         BucketId bucket = call.bucket();

@@ -8,7 +8,6 @@ import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.s3.body.Upload;
 import io.cyxcloud.s3.core.ChecksumAlgorithm;
-import io.cyxcloud.s3.core.UnsupportedHeaders;
 import io.cyxcloud.s3.core.UploadChecksums;
 import java.io.IOException;
 import java.util.Map;
@@ -18,7 +17,6 @@ import java.util.Objects;
 final class UploadPartHandler implements OperationHandler {
     @Override
     public Reply handle(S3Call call) throws IOException {
-        UnsupportedHeaders.check(call.headers());
         int number = Parameters.partNumber(call.query());
         UploadId uploadId = Parameters.uploadId(call.query());
         Upload upload = call.upload();

@@ -43,6 +43,7 @@ final class Websites {
     private static final List<String> ABOUT_PAGE =
             List.of(
                     "range",
+                    "if-range",
                     "if-match",
                     "if-modified-since",
                     "if-none-match",

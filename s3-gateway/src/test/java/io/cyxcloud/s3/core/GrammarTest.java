@@ -8,6 +8,7 @@ import io.cyxcloud.events.object.LockMode;
 import io.cyxcloud.events.object.Retention;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.s3.core.Addressing.Resource;
+import io.cyxcloud.s3.core.api.S3Api;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -151,7 +152,7 @@ class GrammarTest {
     void copySources() {
         assertThat(CopySource.parse("/b/k%20%2B/x")).isEqualTo(new CopySource("b", "k +/x", null));
         assertThat(CopySource.parse("b/k+?versionId=null"))
-                .isEqualTo(new CopySource("b", "k+", new VersionName.NullVersion()));
+                .isEqualTo(new CopySource("b", "k ", new VersionName.NullVersion()));
         assertThat(CopySource.parse("%2Fb%2Fk")).isEqualTo(new CopySource("b", "k", null));
         for (String bad : List.of("", "b", "b/", "/", "//k", "b/k?versionId=7")) {
             assertRefused(S3Error.INVALID_ARGUMENT, () -> CopySource.parse(bad));
@@ -457,6 +458,7 @@ class GrammarTest {
 
     private static Operation operation(
             String method, Resource resource, String query, Map<String, String> headers) {
-        return Operation.of(method, resource, Query.parse(query), Headers.of(headers));
+        return S3Api.resolve(RequestHead.of(method, "/?" + query, Headers.of(headers)), resource)
+                .operation();
     }
 }

@@ -6,6 +6,13 @@ import org.junit.jupiter.api.Test;
 
 class RequestTargetTest {
     @Test
+    void aCustomerKeyInTheQueryIsHidden() {
+        String target = "/b/k?x-amz-server-side-encryption-customer-key=c2VjcmV0&a=b";
+        assertThat(RequestTarget.kept(target)).doesNotContain("c2VjcmV0").endsWith("&a=b");
+        assertThat(CustomerKey.hidden(target)).doesNotContain("c2VjcmV0").endsWith("&a=b");
+    }
+
+    @Test
     void whoReadsItCannotSendItAgain() {
         assertThat(
                         RequestTarget.kept(

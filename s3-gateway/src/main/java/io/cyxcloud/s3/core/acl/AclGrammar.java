@@ -10,6 +10,7 @@ import io.cyxcloud.s3.core.XmlWriter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** AccessControlPolicy documents. */
@@ -55,6 +56,13 @@ public final class AclGrammar {
         Permission permission = permission(grant.childText("Permission"));
         if (grantee == null || permission == null) {
             throw S3Error.MALFORMED_XML.failure();
+        }
+        if (Stream.of("ID", "URI", "EmailAddress")
+                        .filter(name -> grantee.child(name) != null)
+                        .count()
+                > 1) {
+            throw S3Error.MALFORMED_XML.failure(
+                    "A Grantee must have only one of ID, URI and EmailAddress.");
         }
         String id = grantee.childText("ID");
         if (id != null) {

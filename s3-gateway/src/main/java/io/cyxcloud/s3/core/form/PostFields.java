@@ -4,8 +4,10 @@ import io.cyxcloud.s3.core.Headers;
 import io.cyxcloud.s3.core.S3Error;
 import io.cyxcloud.s3.core.Tagging;
 import io.cyxcloud.s3.core.UriCodec;
+import io.cyxcloud.s3.core.api.S3Api;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
@@ -24,10 +26,13 @@ public final class PostFields {
     /** Fields that are the headers of a PutObject by another name, or by the same. */
     private static final Pattern HEADER =
             Pattern.compile(
-                    "cache-control|content-(disposition|encoding|language|type)|expires"
-                            + "|x-amz-(meta-.+|grant-.+|checksum-.+|object-lock-.+|storage-class"
-                            + "|sdk-checksum-algorithm|server-side-encryption.*"
-                            + "|website-redirect-location)");
+                    "cache-control|content-(disposition|encoding|language|md5|range|type)|expires"
+                            + "|if-(match|none-match|modified-since|unmodified-since)"
+                            + "|x-amz-(?!(algorithm|credential|date|security-token|signature)$).+");
+
+    /** As headers, these would select another operation or be dropped. */
+    private static final List<String> NOT_IN_FORMS =
+            List.of("x-amz-copy-source", "x-amz-content-sha256");
 
     private static final Pattern HEADER_NAME = Pattern.compile("[!#$%&'*+.^_`|~0-9a-z-]+");
 
@@ -126,20 +131,35 @@ public final class PostFields {
         });
         String acl = values.get("acl");
         if (acl != null) {
-            headers.put("x-amz-acl", acl);
+            putAlias(headers, "x-amz-acl", acl);
         }
         String tagging = values.get("tagging");
         if (tagging != null) {
-            headers.put("x-amz-tagging", tagging(tagging));
+            putAlias(headers, "x-amz-tagging", tagging(tagging));
+        }
+        for (String name : NOT_IN_FORMS) {
+            if (headers.containsKey(name)) {
+                throw S3Error.NOT_IMPLEMENTED.failure(
+                        "The form field '" + name + "' is not implemented.");
+            }
         }
         headers.forEach(PostFields::checkHeader);
         return Headers.of(headers);
     }
 
-    private static String tagging(String document) {
-        return Tagging.parse(document.getBytes(StandardCharsets.UTF_8), Tagging.OBJECT_TAGS_MAX)
-                .entrySet()
-                .stream()
+    private static void putAlias(Map<String, String> headers, String name, String value) {
+        String other = headers.put(name, value);
+        if (other != null && !other.equals(value)) {
+            throw S3Error.INVALID_ARGUMENT
+                    .failure("Two form fields give different values for " + name + ".")
+                    .with("ArgumentName", name);
+        }
+    }
+
+    private static String tagging(String text) {
+        byte[] document = text.getBytes(StandardCharsets.UTF_8);
+        S3Api.named("PutObjectTagging").checkDocument(document);
+        return Tagging.parse(document, Tagging.OBJECT_TAGS_MAX).entrySet().stream()
                 .map(e -> UriCodec.encode(e.getKey()) + "=" + UriCodec.encode(e.getValue()))
                 .collect(Collectors.joining("&"));
     }

@@ -49,6 +49,10 @@ public record LoggingTarget(String bucket, String prefix, KeyFormat format, List
         }
 
         private static KeyFormat parse(@Nullable XmlElement format) {
+            if (format != null && format.children().size() > 1) {
+                throw S3Error.MALFORMED_XML.failure(
+                        "Use either SimplePrefix or PartitionedPrefix.");
+            }
             XmlElement partitioned = format == null ? null : format.child("PartitionedPrefix");
             if (partitioned == null) {
                 return SIMPLE;

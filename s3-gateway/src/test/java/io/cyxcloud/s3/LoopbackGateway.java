@@ -1,0 +1,96 @@
+package io.cyxcloud.s3;
+
+import io.cyxcloud.ingest.InlineBodies;
+import io.cyxcloud.ingest.seal.FileKeyProvider;
+import io.cyxcloud.s3.core.Credential;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.Consumer;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.http.SdkHttpMethod;
+import software.amazon.awssdk.http.SdkHttpRequest;
+import software.amazon.awssdk.http.auth.aws.signer.AwsV4FamilyHttpSigner.AuthLocation;
+import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+
+/** A gateway on a loopback port over in-memory storage, with clients for it. */
+final class LoopbackGateway implements AutoCloseable {
+    private static final Credential ROOT = Credential.root("CYXKEY", "secret", "root", "root");
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    private final S3Gateway gateway;
+    private final URI endpoint;
+    private final S3Client s3;
+
+    LoopbackGateway(Path directory) throws IOException {
+        MemoryStreams streams = new MemoryStreams();
+        InlineBodies inline = new InlineBodies(FileKeyProvider.open(directory.resolve("kek")));
+        gateway =
+                S3Gateway.start(
+                        GatewayConfig.of("127.0.0.1", 0, ROOT),
+                        new MemoryMetadata(),
+                        streams,
+                        streams,
+                        inline);
+        endpoint = URI.create("http://127.0.0.1:" + gateway.port());
+        var credentials =
+                StaticCredentialsProvider.create(
+                        AwsBasicCredentials.create(ROOT.accessKey(), ROOT.secretKey()));
+        s3 =
+                S3Client.builder()
+                        .endpointOverride(endpoint)
+                        .region(Region.US_EAST_1)
+                        .forcePathStyle(true)
+                        .credentialsProvider(credentials)
+                        .build();
+    }
+
+    /** Signs with the root key. */
+    S3Client client() {
+        return s3;
+    }
+
+    URI url(String target) {
+        return endpoint.resolve(target);
+    }
+
+    /** A presigned PUT URL with any query parameters and signed headers. */
+    URI presignPut(String path, Consumer<SdkHttpRequest.Builder> members) {
+        SdkHttpRequest.Builder request =
+                SdkHttpRequest.builder().method(SdkHttpMethod.PUT).uri(endpoint.resolve(path));
+        members.accept(request);
+        return AwsV4HttpSigner.create()
+                .sign(r ->
+                        r.identity(AwsBasicCredentials.create(ROOT.accessKey(), ROOT.secretKey()))
+                                .request(request.build())
+                                .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, "s3")
+                                .putProperty(AwsV4HttpSigner.REGION_NAME, "us-east-1")
+                                .putProperty(
+                                        AwsV4HttpSigner.AUTH_LOCATION, AuthLocation.QUERY_STRING)
+                                .putProperty(AwsV4HttpSigner.PAYLOAD_SIGNING_ENABLED, false)
+                                .putProperty(
+                                        AwsV4HttpSigner.EXPIRATION_DURATION,
+                                        Duration.ofMinutes(10)))
+                .request()
+                .getUri();
+    }
+
+    static HttpResponse<String> send(HttpRequest request) throws IOException, InterruptedException {
+        return HTTP.send(request, BodyHandlers.ofString());
+    }
+
+    @Override
+    public void close() {
+        s3.close();
+        gateway.close();
+    }
+}

@@ -1,0 +1,221 @@
+package io.cyxcloud.s3;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.bucket.BucketCommand;
+import io.cyxcloud.events.bucket.BucketRules;
+import io.cyxcloud.events.bucket.BucketVersioning;
+import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.query.BucketReply;
+import io.cyxcloud.events.query.ObjectReply;
+import io.cyxcloud.placement.client.Metadata;
+import io.cyxcloud.s3.core.Addressing;
+import io.cyxcloud.s3.core.AmzDate;
+import io.cyxcloud.s3.core.CanonicalRequest;
+import io.cyxcloud.s3.core.Hashes;
+import io.cyxcloud.s3.core.Headers;
+import io.cyxcloud.s3.core.PayloadMode;
+import io.cyxcloud.s3.core.Peer;
+import io.cyxcloud.s3.core.RequestHead;
+import io.cyxcloud.s3.core.S3Exception;
+import io.cyxcloud.s3.core.SigningScope;
+import io.cyxcloud.s3.core.api.S3Api;
+import io.cyxcloud.s3.handlers.Reply;
+import io.cyxcloud.s3.handlers.RequestNotes;
+import io.cyxcloud.s3.handlers.S3Dispatcher;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The real dispatcher and handlers over in-memory metadata, with a fixed clock and ids. Every probe
+ * starts from the same state, so equal requests have equal outcomes. One thread at a time.
+ */
+final class ProbedGateway {
+    static final long NOW_MS = 1_800_000_000_000L;
+
+    /**
+     * Everything that a request caused.
+     *
+     * @param response the headers and document, or the error's code and message
+     * @param changes the commands sent to the metadata, which are the only way to change state
+     */
+    record Outcome(int status, String response, List<String> changes) {
+        boolean succeeded() {
+            return status / 100 == 2;
+        }
+    }
+
+    private final Path masterKey;
+    private final List<String> changes = new CopyOnWriteArrayList<>();
+    private final AtomicLong ids = new AtomicLong();
+    private MemoryMetadata metadata;
+    private S3Dispatcher dispatcher;
+    private String uploadId = "";
+
+    ProbedGateway(Path masterKey) {
+        this.masterKey = masterKey;
+        reset();
+    }
+
+    /** Sends the request, and then restores the initial state. */
+    Outcome probe(Probe request) {
+        ids.set(1_000);
+        Outcome outcome = send(request);
+        if (!outcome.changes().isEmpty()) {
+            reset();
+        }
+        return outcome;
+    }
+
+    private void reset() {
+        ids.set(0);
+        metadata = new MemoryMetadata();
+        Metadata recording =
+                (Metadata)
+                        Proxy.newProxyInstance(
+                                getClass().getClassLoader(),
+                                new Class<?>[] {Metadata.class},
+                                (_, method, arguments) -> call(method, arguments));
+        try {
+            dispatcher =
+                    new S3Dispatcher(
+                            new Addressing(List.of("localhost"), List.of()),
+                            MemoryBackend.reproducible(
+                                    recording,
+                                    masterKey,
+                                    NOW_MS,
+                                    () -> new UUID(0, ids.incrementAndGet())));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        prepare(new Probe("PUT", "/empty", Map.of(), ""));
+        prepare(new Probe("PUT", "/bucket", Map.of("x-amz-object-ownership", "ObjectWriter"), ""));
+        prepare(new Probe("PUT", "/bucket/source", Map.of(), ValidRequests.CONTENT));
+        prepare(valid("PutBucketPolicy"));
+        prepare(valid("PutBucketInventoryConfiguration"));
+        openUpload();
+        prepare(valid("CompleteMultipartUpload"));
+        openUpload();
+    }
+
+    private void openUpload() {
+        Probe create =
+                valid("CreateMultipartUpload")
+                        .with("x-amz-checksum-algorithm", "CRC32")
+                        .with("x-amz-object-lock-mode", "GOVERNANCE")
+                        .with("x-amz-object-lock-retain-until-date", "2998-01-01T00:00:00Z");
+        uploadId = prepare(create).replaceAll("(?s).*<UploadId>(.*)</UploadId>.*", "$1");
+        prepare(valid("UploadPart"));
+    }
+
+    static Probe valid(String operation) {
+        return ValidRequests.of(S3Api.named(operation));
+    }
+
+    private String prepare(Probe request) {
+        Outcome outcome = send(request);
+        assertThat(outcome.succeeded()).as("%s: %s", request, outcome).isTrue();
+        return outcome.response();
+    }
+
+    /** Records commands, and accepts those that the in-memory metadata does not model. */
+    private @Nullable Object call(Method method, Object @Nullable [] arguments) throws Throwable {
+        Object first = arguments == null ? "" : arguments[0];
+        if (method.getName().equals("rules")) {
+            return Optional.of(new BucketRules(1, BucketVersioning.ENABLED, true, null));
+        }
+        if (method.getName().equals("execute") || method.getName().equals("deleteBucket")) {
+            changes.add(
+                    first instanceof BucketCommand.ConfigureBucket set && set.document() != null
+                            ? set.setting() + new String(set.document().toArray(), ISO_8859_1)
+                            : first.toString());
+        }
+        return switch (first) {
+            case ObjectCommand.TagObject _,
+                    ObjectCommand.RetainObject _,
+                    ObjectCommand.HoldObject _ ->
+                    new ObjectReply.ObjectAccepted();
+            case BucketCommand.SetBucketVersioning _, BucketCommand.SetObjectLock _ ->
+                    new BucketReply.BucketDone(metadata.bucket("bucket").orElseThrow());
+            default -> {
+                try {
+                    yield method.invoke(metadata, arguments);
+                } catch (InvocationTargetException e) {
+                    throw e.getCause();
+                }
+            }
+        };
+    }
+
+    private Outcome send(Probe request) {
+        changes.clear();
+        try {
+            Reply reply =
+                    dispatcher.answer(
+                            head(request),
+                            MemoryBackend.body(request.body()),
+                            new Peer("127.0.0.1", true),
+                            new RequestNotes("id"));
+            String text = reply instanceof Reply.Document document ? document.text() : "";
+            return new Outcome(
+                    reply.status(), new TreeMap<>(reply.headers()) + text, List.copyOf(changes));
+        } catch (S3Exception e) {
+            return new Outcome(
+                    e.error().status(), e.error().code() + ": " + e.text(), List.copyOf(changes));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private RequestHead head(Probe request) {
+        Map<String, String> headers = new TreeMap<>(request.fields());
+        headers.keySet().removeIf(name -> name.startsWith("?"));
+        headers.put("host", "localhost");
+        String target = request.target().replace(ValidRequests.UPLOAD, uploadId);
+        if (request.fields().containsKey("?delete")
+                && !target.toLowerCase(Locale.ROOT).contains("content-md5")) {
+            byte[] md5 = Hashes.md5().digest(request.body().getBytes(UTF_8));
+            headers.putIfAbsent("content-md5", Base64.getEncoder().encodeToString(md5));
+        }
+        if (!request.body().startsWith("--b")) { // a form must not be signed
+            sign(request.method(), target, headers);
+        }
+        return RequestHead.of(request.method(), target, Headers.of(headers));
+    }
+
+    private static void sign(String method, String target, Map<String, String> headers) {
+        String date = AmzDate.format(NOW_MS);
+        headers.put("x-amz-date", date);
+        headers.put("x-amz-content-sha256", PayloadMode.UNSIGNED);
+        List<String> names = new ArrayList<>(headers.keySet());
+        SigningScope scope = new SigningScope(date.substring(0, 8), "us-east-1", "s3");
+        String canonical =
+                CanonicalRequest.of(
+                        RequestHead.of(method, target, Headers.of(headers)),
+                        names,
+                        PayloadMode.UNSIGNED);
+        String signature =
+                scope.key("s").sign(CanonicalRequest.stringToSign(canonical, date, scope));
+        headers.put(
+                "authorization",
+                "AWS4-HMAC-SHA256 Credential=k/%s,SignedHeaders=%s,Signature=%s"
+                        .formatted(scope.text(), String.join(";", names), signature));
+    }
+}
