@@ -3,6 +3,7 @@ package io.cyxcloud.infra;
 import io.cyxcloud.infra.command.BrokerCommand;
 import io.cyxcloud.infra.command.BucketsCommand;
 import io.cyxcloud.infra.command.ClassesCommand;
+import io.cyxcloud.infra.command.ClockCommand;
 import io.cyxcloud.infra.command.CompletionCommand;
 import io.cyxcloud.infra.command.ConfigCommand;
 import io.cyxcloud.infra.command.ConsoleCommand;
@@ -26,6 +27,7 @@ import io.cyxcloud.infra.command.ObjectsCommand;
 import io.cyxcloud.infra.command.PkiCommand;
 import io.cyxcloud.infra.command.PlacementCommand;
 import io.cyxcloud.infra.command.ProjectionCommand;
+import io.cyxcloud.infra.command.QuarantineCommand;
 import io.cyxcloud.infra.command.RebalanceCommand;
 import io.cyxcloud.infra.command.RelayCommand;
 import io.cyxcloud.infra.command.RemoveCommand;
@@ -79,6 +81,8 @@ public final class CyxCloud {
                     NotificationsCommand.class,
                     StatusCommand.class,
                     EventsCommand.class,
+                    QuarantineCommand.class,
+                    ClockCommand.class,
                     ClassesCommand.class,
                     TopicsCommand.class,
                     StateCommand.class,

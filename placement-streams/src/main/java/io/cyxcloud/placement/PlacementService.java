@@ -64,6 +64,7 @@ public final class PlacementService implements AutoCloseable {
     private final QueryServer server;
     private final Metadata metadata;
     private final LifecycleSweep lifecycles;
+    private final PartitionMonitor monitor;
 
     private PlacementService(
             PlacementConfig config, KafkaAccess kafka, EventLog log, QueryListener listener) {
@@ -105,6 +106,11 @@ public final class PlacementService implements AutoCloseable {
                         CommandLog.of(log),
                         System::currentTimeMillis,
                         config.rules().lifecycleEvery());
+        monitor =
+                new PartitionMonitor(
+                        new EmptyOffsets(served, kafka),
+                        new ClockMonitor(
+                                served, CommandLog.of(log), config.rules().garbage().horizonMs()));
     }
 
     /**
@@ -184,6 +190,7 @@ public final class PlacementService implements AutoCloseable {
 
     @Override
     public void close() {
+        monitor.close();
         lifecycles.close();
         server.close();
         pauses.close();

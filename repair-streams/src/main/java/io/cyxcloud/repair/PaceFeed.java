@@ -85,7 +85,7 @@ final class PaceFeed implements Supplier<Pace>, AutoCloseable {
         } catch (UnreadableRecordException e) {
             LOG.debug("a heartbeat is not readable", e);
         }
-        if (entry.timestampMs() >= lookMs) {
+        if (entry.timestampMs() >= lookMs || entry.timestampMs() < lookMs - BEGIN.toMillis()) {
             lookMs = entry.timestampMs() + LOOK_MS;
             pace = foreground.pace();
             tell(pace.ofCluster());

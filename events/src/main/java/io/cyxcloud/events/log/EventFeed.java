@@ -18,7 +18,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.WakeupException;
 import org.jspecify.annotations.Nullable;
@@ -120,27 +119,27 @@ public final class EventFeed implements AutoCloseable {
                                 "fetch.max.wait.ms",
                                 500));
         try {
-            begin(sinceMs);
+            begin(kafka, sinceMs);
         } catch (RuntimeException e) {
             KafkaAccess.letGo(consumer);
             throw e;
         }
     }
 
-    private void begin(Map<Topic<?>, Long> sinceMs) {
+    private void begin(KafkaAccess kafka, Map<Topic<?>, Long> sinceMs) {
         Map<TopicPartition, Long> times = new HashMap<>();
         sinceMs.forEach((topic, since) ->
                 partitions(consumer.partitionsFor(topic.name()).size())
                         .forEach(p -> times.put(new TopicPartition(topic.name(), p), since)));
         consumer.assign(times.keySet());
-        Map<TopicPartition, OffsetAndTimestamp> found = consumer.offsetsForTimes(times);
+        Map<TopicPartition, Long> found = RecordLookup.offsetsForTimes(kafka, consumer, times);
         for (TopicPartition partition : times.keySet()) {
-            OffsetAndTimestamp at = found.get(partition);
+            Long at = found.get(partition);
             if (at == null) {
                 consumer.seekToEnd(List.of(partition));
                 var _ = consumer.position(partition); // seeks are lazy; the end is of now
             } else {
-                consumer.seek(partition, at.offset());
+                consumer.seek(partition, at);
             }
         }
     }

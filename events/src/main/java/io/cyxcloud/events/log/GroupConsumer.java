@@ -1,6 +1,7 @@
 package io.cyxcloud.events.log;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -19,7 +20,14 @@ public final class GroupConsumer {
 
     /** Opens one, which is still to subscribe. A group begins at the beginning. */
     public static KafkaConsumer<byte[], byte[]> open(KafkaAccess kafka, String group) {
-        return kafka.reader(
+        return open(kafka, group, Map.of());
+    }
+
+    /** As {@link #open(KafkaAccess, String)}, with additional client properties. */
+    public static KafkaConsumer<byte[], byte[]> open(
+            KafkaAccess kafka, String group, Map<String, ?> more) {
+        Map<String, Object> properties = new HashMap<>(more);
+        properties.putAll(
                 Map.of(
                         "group.id",
                         group,
@@ -32,6 +40,7 @@ public final class GroupConsumer {
                         // gives all up at each change: positions are then the committed ones
                         "partition.assignment.strategy",
                         RangeAssignor.class.getName()));
+        return kafka.reader(properties);
     }
 
     /**

@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -19,10 +18,12 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 public final class RecordRates implements AutoCloseable {
     private static final int QUESTION_MS_MAX = 5_000;
 
+    private final KafkaAccess kafka;
     private final KafkaConsumer<byte[], byte[]> consumer;
     private final Map<Topic<?>, List<TopicPartition>> partitions = new HashMap<>();
 
     public RecordRates(KafkaAccess kafka, List<Topic<?>> topics) {
+        this.kafka = kafka;
         this.consumer =
                 new KafkaConsumer<>(
                         kafka.with(
@@ -65,15 +66,15 @@ public final class RecordRates implements AutoCloseable {
         Map<TopicPartition, Long> times = new HashMap<>();
         all.forEach(partition -> times.put(partition, nowMs - over.toMillis()));
         try {
-            Map<TopicPartition, OffsetAndTimestamp> begins = consumer.offsetsForTimes(times);
+            Map<TopicPartition, Long> begins = RecordLookup.offsetsForTimes(kafka, consumer, times);
             Map<TopicPartition, Long> ends = consumer.endOffsets(all);
             Map<Topic<?>, Double> rates = new HashMap<>();
             partitions.forEach((topic, of) -> {
                 long records = 0;
                 for (TopicPartition partition : of) {
-                    OffsetAndTimestamp begin = begins.get(partition);
+                    Long begin = begins.get(partition);
                     long end = ends.getOrDefault(partition, 0L);
-                    records += begin == null ? 0 : Math.max(0, end - begin.offset());
+                    records += begin == null ? 0 : Math.max(0, end - begin);
                 }
                 rates.put(topic, records * 1_000.0 / over.toMillis());
             });

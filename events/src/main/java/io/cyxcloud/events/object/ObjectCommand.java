@@ -275,4 +275,13 @@ public sealed interface ObjectCommand {
 
     /** Nothing but the time at which the log took it: for a partition that nobody writes to. */
     record NoteTime(CommandId commandId) implements ObjectCommand {}
+
+    /**
+     * Confirms that the brokers' clock is right although it is far from log time, which then jumps
+     * to it. It has no effect unless the broker's timestamp on this command agrees with {@code
+     * timeMs}.
+     *
+     * @param timeMs the sender's clock, Unix ms
+     */
+    record ConfirmTime(CommandId commandId, long timeMs) implements ObjectCommand {}
 }

@@ -94,6 +94,26 @@ public record ObjectVersion(
         return with(now, tags, retention, legalHold, acl, encryption);
     }
 
+    /** Returns this version with another modification time, Unix ms. */
+    public ObjectVersion withModifiedMs(long now) {
+        return new ObjectVersion(
+                id,
+                sizeBytes,
+                etag,
+                now,
+                storageClass,
+                headers,
+                userMetadata,
+                checksums,
+                body,
+                tags,
+                retention,
+                legalHold,
+                acl,
+                encryption,
+                partChecksums);
+    }
+
     public ObjectVersion withTags(Map<String, String> now) {
         return with(body, now, retention, legalHold, acl, encryption);
     }

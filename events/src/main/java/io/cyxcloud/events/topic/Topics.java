@@ -17,6 +17,7 @@ import io.cyxcloud.events.node.NodeEvent;
 import io.cyxcloud.events.notification.ObjectNotification;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectEvent;
+import io.cyxcloud.events.quarantine.QuarantineEvent;
 import io.cyxcloud.events.repair.RepairCommand;
 import io.cyxcloud.events.repair.RepairEvent;
 import io.cyxcloud.events.settlement.SettlementEvent;
@@ -201,6 +202,14 @@ public final class Topics {
                     Spread.ONE,
                     Kept.FOREVER);
 
+    public static final Topic<QuarantineEvent> QUARANTINE =
+            new Topic<>(
+                    "cyx.quarantine",
+                    "foreign records that were skipped, and their acknowledgements",
+                    QuarantineEvent.class,
+                    Spread.ONE,
+                    Kept.FOREVER);
+
     public static final List<Topic<?>> ALL =
             List.of(
                     BUCKET_COMMANDS,
@@ -224,17 +233,20 @@ public final class Topics {
                     ACCESS_LOG,
                     USAGE_EVENTS,
                     SETTLEMENT_EVENTS,
-                    SCHEMAS);
+                    SCHEMAS,
+                    QUARANTINE);
 
     /** Those with so many records that they are shown only to who asks for them. */
     public static final Set<Topic<?>> LOUD = Set.of(HEARTBEATS, ACCESS_LOG);
 
     /**
-     * Whether the brokers stamp its records: leases and horizons are measured by this time, which
-     * no client's clock may move.
+     * Returns whether the brokers stamp the topic's records. Leases, the history window, usage and
+     * time-based retention go by these timestamps, so no client's clock may set them.
      */
     public static boolean isStampedByBroker(Topic<?> topic) {
-        return topic.equals(OBJECT_COMMANDS);
+        return topic.equals(OBJECT_COMMANDS)
+                || topic.equals(SHARD_EVENTS)
+                || topic.kept() == Kept.DAYS;
     }
 
     private static final Set<String> OWNING_STATE =

@@ -25,7 +25,7 @@ public final class TopicDefinition {
     public static final String BEGIN_ANEW =
             "stop the brokers, delete their folders, start them, and import again";
 
-    private static final Duration KEPT_DAYS = Duration.ofDays(3);
+    static final Duration KEPT_DAYS = Duration.ofDays(3);
 
     private TopicDefinition() {}
 

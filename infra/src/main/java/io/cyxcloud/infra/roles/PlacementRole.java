@@ -2,8 +2,10 @@ package io.cyxcloud.infra.roles;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.cyxcloud.infra.OperatorException;
+import io.cyxcloud.infra.broker.RetentionBackstop;
 import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.metrics.PlacementMeters;
+import io.cyxcloud.infra.quarantine.QuarantineScanner;
 import io.cyxcloud.placement.GroupConfig;
 import io.cyxcloud.placement.PlacementConfig;
 import io.cyxcloud.placement.PlacementRules;
@@ -106,6 +108,10 @@ final class PlacementRole {
                         rules(config));
         Closeables parts = new Closeables();
         PlacementMeters meters = new PlacementMeters(parts.add(context.meters()));
+        // Started first: it must report a record of newer software that keeps the folds from
+        // starting.
+        parts.add(new QuarantineScanner(context.kafka(), context.promptLog()));
+        parts.add(new RetentionBackstop(context.kafka()));
         PlacementService service =
                 parts.add(
                         PlacementService.start(

@@ -16,6 +16,7 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.infra.broker.BrokerDisks;
 import io.cyxcloud.infra.broker.BrokerLink;
 import io.cyxcloud.infra.config.CyxConfig;
+import io.cyxcloud.infra.quarantine.QuarantineLog;
 import io.cyxcloud.infra.roles.ProcessContext;
 import io.cyxcloud.infra.status.core.ClusterStatus;
 import io.cyxcloud.infra.status.core.NodeSpace;
@@ -56,6 +57,7 @@ public final class ClusterWatch implements AutoCloseable {
     private final ClusterView view;
     private final EventFeed feed;
     private final RecordRates rates;
+    private final QuarantineLog quarantine;
     private final StateCounts counts;
     private final BrokerDisks brokerDisks;
     private final int chunkPartitions;
@@ -81,6 +83,7 @@ public final class ClusterWatch implements AutoCloseable {
                                 nowMs - REPAIRS.toMillis()));
         this.rates = new RecordRates(kafka, List.of(Topics.OBJECT_COMMANDS, Topics.SHARD_EVENTS));
         this.brokerDisks = new BrokerDisks(config.kafka());
+        this.quarantine = new QuarantineLog(kafka);
         this.counts = ProcessContext.stateCounts(config, countsMax);
     }
 
@@ -104,21 +107,27 @@ public final class ClusterWatch implements AutoCloseable {
     public ClusterStatus look() {
         nodes.apply(view.map());
         feed.drain(this::accept);
+        List<Alert> alerts = new ArrayList<>(quarantine.read().alerts());
+        // Queries to a fold that has stopped at a newer record would each wait for their deadline.
+        boolean stopped = alerts.stream().anyMatch(Alert::critical);
+        if (!stopped) {
+            alerts.addAll(alerts());
+        }
         long nowMs = System.currentTimeMillis();
         Map<Topic<?>, Double> perSecond = rates.perSecond(nowMs, RATES_OVER);
         return new ClusterStatus(
                 nowMs,
                 nodes.map(),
                 nodes.nodes(),
-                redundancy(),
-                stored(),
+                stopped ? null : redundancy(),
+                stopped ? null : stored(),
                 repairs.underWay(nowMs),
                 repairs.rebuiltInMinute(nowMs),
                 repairs.failedInMinute(nowMs),
                 new Rates(
                         perSecond.getOrDefault(Topics.OBJECT_COMMANDS, 0.0),
                         perSecond.getOrDefault(Topics.SHARD_EVENTS, 0.0)),
-                alerts());
+                alerts);
     }
 
     @Override
@@ -126,6 +135,7 @@ public final class ClusterWatch implements AutoCloseable {
         try (view;
                 counts;
                 brokerDisks;
+                quarantine;
                 rates) { // a consumer's close throws on an interrupted thread
             feed.closeIdle();
         }

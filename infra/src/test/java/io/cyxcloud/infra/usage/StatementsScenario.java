@@ -22,6 +22,7 @@ import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
+import io.cyxcloud.infra.broker.WriterTimestamps;
 import io.cyxcloud.infra.usage.core.ClosedDays;
 import io.cyxcloud.infra.usage.core.Statement;
 import java.util.List;
@@ -55,10 +56,12 @@ public final class StatementsScenario {
         Statements statements = new Statements(kafka);
         long nowMs = FIRST.plus(2).beginMs() + 2 * HOUR_MS;
         try (Producer<byte[], byte[]> log =
-                new KafkaProducer<>(
-                        kafka.with(Map.of()),
-                        new ByteArraySerializer(),
-                        new ByteArraySerializer())) {
+                        new KafkaProducer<>(
+                                kafka.with(Map.of()),
+                                new ByteArraySerializer(),
+                                new ByteArraySerializer());
+                WriterTimestamps _ = new WriterTimestamps(kafka, Topics.ACCESS_LOG);
+                WriterTimestamps _ = new WriterTimestamps(kafka, Topics.SHARD_EVENTS)) {
             write(log, Topics.BUCKET_EVENTS, 0, created());
             write(log, Topics.ACCESS_LOG, 1, request());
             write(log, Topics.SHARD_EVENTS, 14, stored(1));

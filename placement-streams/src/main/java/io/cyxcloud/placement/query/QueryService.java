@@ -429,13 +429,15 @@ public final class QueryService implements MetadataRoute {
      */
     private boolean isOver(long timeMs, ObjectView view, Wait wait)
             throws InterruptedException, ExecutionException, TimeoutException {
-        for (int i = 0; i < NOTES_AWAITED_MAX && timeMs >= view.logMs() && wait.forEnd(); i++) {
+        for (int i = 0;
+                i < NOTES_AWAITED_MAX && !view.clock().hasPassed(timeMs) && wait.forEnd();
+                i++) {
             long noted =
                     logTime.note(view.open().partition())
                             .get(wait.untilNs() - System.nanoTime(), TimeUnit.NANOSECONDS);
             awaitApplied(view.open(), noted, wait);
         }
-        return timeMs < view.logMs();
+        return view.clock().hasPassed(timeMs);
     }
 
     private static MetadataAnswer notOver(long timeMs) {
@@ -471,7 +473,7 @@ public final class QueryService implements MetadataRoute {
     /** Looked at after the read: what was still there then had not been purged before. */
     private static MetadataAnswer inHistory(ObjectView view, long timeMs, MetadataAnswer answer) {
         long fromMs = view.history().fromMs();
-        return timeMs < fromMs ? new OutOfHistoryAnswer(fromMs) : answer;
+        return view.clock().logMs(timeMs) < fromMs ? new OutOfHistoryAnswer(fromMs) : answer;
     }
 
     private static MetadataAnswer history(ObjectView view) {

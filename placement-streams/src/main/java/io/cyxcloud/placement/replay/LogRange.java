@@ -1,19 +1,23 @@
 package io.cyxcloud.placement.replay;
 
+import io.cyxcloud.events.log.RecordLookup;
 import io.cyxcloud.placement.replay.ReplayEnd.At;
 import io.cyxcloud.placement.replay.ReplayEnd.Behind;
 import io.cyxcloud.placement.replay.ReplayEnd.Now;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.TopicPartition;
 
 /** Which records of a table's topics are to be folded. */
 final class LogRange {
+    private static final Duration POLL_MAX = Duration.ofMillis(500);
+
     private LogRange() {}
 
     /** By partition, the offset before which the replay stops. */
@@ -47,9 +51,44 @@ final class LogRange {
         partitions.forEach(p -> times.put(p, timeMs + 1));
         Map<TopicPartition, OffsetAndTimestamp> found = consumer.offsetsForTimes(times);
         Map<TopicPartition, Long> ends = new HashMap<>(consumer.endOffsets(partitions));
-        ends.replaceAll((p, logEnd) ->
-                Optional.ofNullable(found.get(p)).map(OffsetAndTimestamp::offset).orElse(logEnd));
+        long futureMs = System.currentTimeMillis() + RecordLookup.FUTURE_MS;
+        ends.replaceAll((p, logEnd) -> {
+            OffsetAndTimestamp first = found.get(p);
+            if (first == null) {
+                return logEnd;
+            }
+            return first.timestamp() > futureMs
+                    ? scan(consumer, p, first.offset(), logEnd, timeMs, futureMs)
+                    : first.offset();
+        });
         return ends;
+    }
+
+    /**
+     * Finds the end behind a record from the future, at which the time index stops: the offset
+     * after the last record up to {@code timeMs} that precedes every correctly stamped later
+     * record.
+     */
+    private static long scan(
+            Consumer<?, ?> consumer,
+            TopicPartition partition,
+            long from,
+            long logEnd,
+            long timeMs,
+            long futureMs) {
+        consumer.assign(List.of(partition));
+        consumer.seek(partition, from);
+        long end = from;
+        while (consumer.position(partition) < logEnd) {
+            for (ConsumerRecord<?, ?> record : consumer.poll(POLL_MAX)) {
+                if (record.timestamp() <= timeMs) {
+                    end = record.offset() + 1;
+                } else if (record.timestamp() <= futureMs) {
+                    return end;
+                }
+            }
+        }
+        return end;
     }
 
     private static Map<TopicPartition, Long> behind(

@@ -23,7 +23,8 @@ final class FoldedObjects {
 
     void apply(ObjectsFolded said) {
         FoldedRow before = tables.folded(said.partition());
-        if (before == null || before.upToMs() < said.upToMs()) {
+        // A watermark decreases after a confirmed backward jump. A lower one only delays deletion.
+        if (before == null || before.upToMs() != said.upToMs()) {
             tables.putFolded(said.partition(), new FoldedRow(said.partitionCount(), said.upToMs()));
             timeMs = lowest();
         }

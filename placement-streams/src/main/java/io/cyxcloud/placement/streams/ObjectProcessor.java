@@ -24,6 +24,8 @@ import io.cyxcloud.placement.core.object.ObjectNews;
 import io.cyxcloud.placement.core.object.ObjectState;
 import io.cyxcloud.placement.core.object.StreamLease;
 import io.cyxcloud.placement.core.object.StreamReferences;
+import io.cyxcloud.placement.core.time.PartitionClock;
+import io.cyxcloud.placement.core.time.SenderTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +39,7 @@ import org.apache.kafka.streams.state.KeyValueStore;
 
 /**
  * Object commands of one partition: load, decide, fold, store, forward, publish. Its time is the
- * log's: the latest at which the log took one of its commands.
+ * log's: see {@link PartitionClock}.
  */
 final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]> {
     private static final AvroCodec<ObjectEvent> EVENT = AvroCodec.strict(ObjectEvent.class);
@@ -55,7 +57,8 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
     private ObjectTables tables;
     private ObjectView view;
     private ToldCommands told;
-    private long timeMs;
+    private ClockTable clocks;
+    private PartitionClock clock;
     private long announcedMs;
     private long quietSinceMs;
 
@@ -84,10 +87,11 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
         context = taskContext;
         rows = new Rows(store);
         tables = new ObjectTables(rows);
-        timeMs = rows.timeMs(0);
+        clock = ClockTable.read(rows);
         int partition = taskContext.taskId().partition();
         told = new ToldCommands(rows, () -> limits.told().source(Topics.OBJECT_EVENTS, partition));
         view = served.openObjects(partition, rows, limits.garbage().horizonMs());
+        clocks = new ClockTable(rows, view.open());
         var _ =
                 taskContext.schedule(
                         Duration.ofMillis(limits.garbage().announceEveryMs()),
@@ -104,14 +108,21 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
         quietSinceMs = context.currentSystemTimeMs();
         boolean tells = derives && !told.has(at.offset());
         Optional<ObjectCommand> command = Input.decode(commands, record, at);
-        if (command.isPresent()) {
-            timeMs = Math.max(timeMs, record.timestamp()); // brokers' clocks may differ
-        }
+        command.ifPresent(valid -> clock = clock.apply(valid, record.timestamp()));
+        // Derived records must not carry a timestamp that log time has not accepted.
+        Record<byte[], byte[]> stamped =
+                clock.isJumpUnconfirmed() ? record.withTimestamp(clock.timeMs()) : record;
         ObjectReply reply =
-                command.isPresent() ? apply(command.get(), record, at, tells) : passOver(at);
+                command.isPresent()
+                        ? apply(
+                                SenderTime.correct(command.get(), clock.expiryMs()),
+                                stamped,
+                                at,
+                                tells)
+                        : passOver(at);
         view.open().publish(at.offset(), derives ? reply : null); // nobody asks a replay
-        if (tells) {
-            announce(at.partition(), record.timestamp());
+        if (tells && command.isPresent()) {
+            announce(at.partition(), stamped.timestamp());
         }
     }
 
@@ -125,45 +136,42 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
             Record<byte[], byte[]> record,
             RecordMetadata at,
             boolean tells) {
+        long historyMs = clock.historyMs();
+ long leaseMs = clock.leaseMs(command);
         ObjectState before = tables.load(command);
         HistoryTables history = tables.versions().history();
         Decision<ObjectEvent, ObjectReply> decision =
-                StreamLease.guardRestore(
-                        StreamLease.guard(
-                                ObjectDecider.decide(before, command, timeMs), command, timeMs),
-                        command,
-                        history.trimmedBeforeMs());
+StreamLease.guardRestore(StreamLease.guard(ObjectDecider.decide(before, command, clock.expiryMs()), command, leaseMs), command,
+ history.trimmedBeforeMs() - historyMs + leaseMs);
         if (tells) {
             tellStreams(before, decision.events(), command, record, at); // before parts are gone
         }
         ObjectState after = ObjectFold.apply(before, decision.events());
         view.open()
                 .write(() -> {
-                    tables.store(command, before, after, new CommandMoment(timeMs, at.offset()));
+                    tables.store(command, before, after, new CommandMoment(historyMs, at.offset()));
                     // the time before the rows that go by it: a read looks at them the other way
-                    rows.putPosition(0, at.offset(), timeMs);
-                    if (command instanceof TrimHistory trim) {
-                        history.trim(timeMs - trim.keepMs());
-                    }
-                    history.purge(
-                            timeMs - limits.garbage().horizonMs(),
-                            command instanceof NoteTime || command instanceof TrimHistory
-                                    ? HistoryTables.PURGED_PER_TIME_MAX
-                                    : HistoryTables.PURGED_PER_COMMAND_MAX);
+rows.putPosition(0, at.offset(), historyMs);
+ clocks.store(clock);
+ if (command instanceof TrimHistory trim) {
+ history.trim(historyMs - trim.keepMs());
+ }
+ history.purge(historyMs - limits.garbage().horizonMs(), command instanceof NoteTime || command instanceof TrimHistory ? HistoryTables.PURGED_PER_TIME_MAX : HistoryTables.PURGED_PER_COMMAND_MAX);
                 });
         if (tells) {
             tell(EVENT, decision.events(), record, at, PlacementTopology.OBJECT_EVENT_SINK);
             if (command instanceof ForKey forKey) {
                 tell(
                         NOTIFICATION,
-                        ObjectNews.derive(before, forKey, decision.events(), at.offset(), timeMs),
+                        ObjectNews.derive(
+                                before, forKey, decision.events(), at.offset(), clock.timeMs()),
                         record,
                         at,
                         PlacementTopology.NOTIFICATION_SINK);
             }
         }
         if (tells && command instanceof TrimHistory) {
-            broadcastTrim(history.trimmedBeforeMs(), record, at);
+            broadcastTrim(history.trimmedBeforeMs() - clock.row().shiftMs(), record, at);
         }
         return decision.reply();
     }
@@ -189,7 +197,7 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
     }
 
     private ObjectReply passOver(RecordMetadata at) {
-        view.open().write(() -> rows.putPosition(0, at.offset(), timeMs));
+        view.open().write(() -> rows.putPosition(0, at.offset(), clock.historyMs()));
         return new ObjectRejected(Rejection.INVALID_ARGUMENT, "not readable");
     }
 
@@ -206,7 +214,7 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
                         before,
                         events,
                         parts,
-                        new StreamReferences.At(at.partition(), at.offset(), timeMs));
+                        new StreamReferences.At(at.partition(), at.offset(), clock.timeMs()));
         for (int i = 0; i < streams.size(); i++) {
             if (streams.get(i) instanceof StreamEvent.OfStream event) {
                 context.forward(
@@ -222,7 +230,8 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
 
     /** Behind what it says: on its way to a chunk partition nothing overtakes it. */
     private void announce(int partition, long recordMs) {
-        if (timeMs - announcedMs < limits.garbage().announceEveryMs()) {
+        long timeMs = clock.timeMs();
+        if (Math.abs(timeMs - announcedMs) < limits.garbage().announceEveryMs()) {
             return;
         }
         announcedMs = timeMs;

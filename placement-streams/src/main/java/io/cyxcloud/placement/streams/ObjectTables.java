@@ -10,6 +10,7 @@ import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.CommitPart;
 import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
+import io.cyxcloud.events.object.ObjectCommand.ConfirmTime;
 import io.cyxcloud.events.object.ObjectCommand.ExpireUpload;
 import io.cyxcloud.events.object.ObjectCommand.ForBucket;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
@@ -79,7 +80,7 @@ final class ObjectTables {
             case SealBucket seal -> state(seal, empty(seal.bucket()));
             case UnsealBucket unseal -> state(unseal, false);
             case ApplyBucketRules apply -> state(apply, false);
-            case NoteTime _, TrimHistory _ -> ObjectState.EMPTY;
+case NoteTime _, TrimHistory _, ConfirmTime _ -> ObjectState.EMPTY;
         };
     }
 
@@ -146,8 +147,7 @@ final class ObjectTables {
                     SealBucket _,
                     UnsealBucket _,
                     ApplyBucketRules _,
-                    NoteTime _,
-                    TrimHistory _ ->
+NoteTime _, ConfirmTime _, TrimHistory _ ->
                     List.of();
         };
     }

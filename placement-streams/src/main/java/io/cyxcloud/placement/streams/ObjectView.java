@@ -24,6 +24,7 @@ import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.placement.core.lifecycle.Expirations;
 import io.cyxcloud.placement.core.listing.Listing;
+import io.cyxcloud.placement.core.time.PartitionClock;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -90,7 +91,12 @@ public final class ObjectView {
         return open.readTogether(() -> tables.versions().newest(bucket, key));
     }
 
-    /** The log's time here, Unix ms. */
+    /** Returns the partition's clock after its last command. */
+    public PartitionClock clock() {
+        return open.readTogether(() -> ClockTable.read(rows));
+    }
+
+    /** The partition's {@link PartitionClock#historyMs() history time}, ms. */
     public long logMs() {
         return open.read(() -> rows.timeMs(0));
     }
@@ -103,17 +109,20 @@ public final class ObjectView {
     /** How much of the past can be read here. */
     public PartitionHistory history() {
         return open.read(() -> {
+            long shiftMs = ClockTable.read(rows).row().shiftMs();
             long logMs = rows.timeMs(0);
             long wholeFromMs = tables.versions().history().wholeFromMs();
             long fromMs = logMs - horizonMs; // before 1970 where nobody ever wrote
             return new PartitionHistory(
-                    logMs, wholeFromMs == 0 ? fromMs : Math.max(fromMs, wholeFromMs));
+                    logMs - shiftMs,
+                    (wholeFromMs == 0 ? fromMs : Math.max(fromMs, wholeFromMs)) - shiftMs);
         });
     }
 
     /** The object that was current at a time of the log, Unix ms; with an inline body's bytes. */
     public @Nullable ObjectRow objectAsOf(BucketId bucket, String key, long timeMs) {
-        return open.readTogether(() -> tables.versions().findAsOf(bucket, key, timeMs));
+        return open.readTogether(() ->
+                tables.versions().findAsOf(bucket, key, ClockTable.read(rows).historyMs(timeMs)));
     }
 
     /**
@@ -132,7 +141,8 @@ public final class ObjectView {
 
     /** What a listing gave at a time of the log, Unix ms; it may end before it is full. */
     public Listing<ListedObject> objectsAsOf(ListQuery query, long timeMs) {
-        return open.read(() -> scan.objectsAsOf(query, timeMs));
+        long historyMs = clock().historyMs(timeMs);
+        return open.read(() -> scan.objectsAsOf(query, historyMs));
     }
 
     /** How much is stored in some buckets together. */

@@ -91,6 +91,27 @@ public final class OpenPartition<R> {
         alerts.remove(kind);
     }
 
+    /** Returns whether a read waits for an offset that is not applied yet. */
+    public synchronized boolean hasWaiters() {
+        return !waiters.isEmpty();
+    }
+
+    /**
+     * Counts offsets that have no record as applied. Any thread may call it.
+     *
+     * @param from the last applied offset; the call has no effect if the task has moved on
+     * @param to the last of the offsets after {@code from} that have no record
+     */
+    public void skip(long from, long to) {
+        List<Waiter> ready = List.of();
+        synchronized (this) {
+            if (applied == from && to > from) {
+                ready = advanceTo(to);
+            }
+        }
+        ready.forEach(waiter -> waiter.done().complete(null));
+    }
+
     /** Gives up a wait. */
     public void forget(CompletableFuture<Void> waiting) {
         waiting.cancel(false);
@@ -181,14 +202,17 @@ public final class OpenPartition<R> {
         if (reply != null && outcomes != null) {
             outcomes.put(offset, reply);
         }
+        advanceTo(offset).forEach(waiter -> waiter.done().complete(null));
+    }
+
+    /** Returns the waiters to complete, which the caller must do outside the monitor. */
+    private synchronized List<Waiter> advanceTo(long offset) {
         List<Waiter> ready = new ArrayList<>();
-        synchronized (this) {
-            applied = offset;
-            while (!waiters.isEmpty() && waiters.element().offset() <= offset) {
-                ready.add(waiters.remove());
-            }
+        applied = offset;
+        while (!waiters.isEmpty() && waiters.element().offset() <= offset) {
+            ready.add(waiters.remove());
         }
-        ready.forEach(waiter -> waiter.done().complete(null));
+        return ready;
     }
 
     void close() {

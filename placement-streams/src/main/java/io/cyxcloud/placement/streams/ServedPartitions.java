@@ -5,11 +5,16 @@ import io.cyxcloud.events.query.BucketReply;
 import io.cyxcloud.events.query.IdentityReply;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.query.ObjectReply;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.core.chunk.NodesAway;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +70,20 @@ public final class ServedPartitions {
             case CHUNKS -> chunk(partition).open();
             case IDENTITY -> identity(partition).open();
         };
+    }
+
+    /** Returns every input partition that reads can wait for, with its position. */
+    public Map<TopicPartition, OpenPartition<?>> inputs() {
+        Map<TopicPartition, OpenPartition<?>> inputs = new HashMap<>();
+        BiConsumer<Topic<?>, OpenPartition<?>> add =
+                (topic, open) ->
+                        inputs.put(new TopicPartition(topic.name(), open.partition()), open);
+        buckets.values().forEach(view -> add.accept(Topics.BUCKET_COMMANDS, view.open()));
+        objects.values().forEach(view -> add.accept(Topics.OBJECT_COMMANDS, view.open()));
+        identities.values().forEach(view -> add.accept(Topics.IDENTITY_COMMANDS, view.open()));
+        chunks.values().forEach(view -> add.accept(Topics.PLACEMENTS, view.open()));
+        chunks.values().forEach(view -> add.accept(Topics.SHARD_EVENTS, view.heard()));
+        return inputs;
     }
 
     /** The partitions of a table that are here, and the last offset applied of each. */

@@ -28,6 +28,7 @@ import org.apache.kafka.common.utils.Bytes;
  * 'B'  escaped-owner name                         index of buckets by owner; no value
  * 'C'  [escaped-owner]                            number of buckets of the owner, or of the cluster
  * 'E'  kind name                                  policies, groups, roles; kind: U, G, R or P
+ * 'K'                                             log time's distance from the brokers' clock
  * 'L'  bucket(16)                                 the bucket's lifecycle
  * 'N'  bucket(16)                                 whom the bucket notifies
  * 'S'  bucket(16)                                 how much is stored in the bucket
@@ -222,6 +223,10 @@ final class StoreKeys {
     static NodeId walkNode(Bytes row) {
         byte[] bytes = row.get();
         return new NodeId(new String(bytes, 1, bytes.length - 1, StandardCharsets.UTF_8));
+    }
+
+    static Bytes clock() {
+        return new Builder('K').key();
     }
 
     static Bytes orders() {

@@ -32,6 +32,9 @@ public final class RepairFold {
     /** What is remembered of a chunk's failed attempts. */
     private static final int FAILED_NODES_MAX = 16;
 
+    /** Tolerated between repair processes; also covers the longest wait for a target. */
+    private static final long CLOCK_SKEW_MS_MAX = 3_600_000;
+
     private RepairFold() {}
 
     /**
@@ -93,6 +96,30 @@ public final class RepairFold {
             case RepairFailed failed ->
                     answered(row, event, failed.target(), failed.attempt(), true, limits, nowMs);
         };
+    }
+
+    /**
+     * Returns the row made due now if a clock that was far ahead wrote it, otherwise the row
+     * itself. Its lease, pause or grace period would delay the repair until that clock's time.
+     */
+    public static RepairRow withoutFutureTimes(RepairRow row, RepairLimits limits, long nowMs) {
+        long waitMsMax =
+                Math.max(limits.graceMs(), Math.max(limits.leaseMs(), limits.pauseMsMax()));
+        RepairScheduled command = row.underWay();
+        long latestMs =
+                Math.max(
+                        Math.max(row.dueMs(), row.notBeforeMs()),
+                        Math.max(row.sinceMs(), command == null ? 0 : command.leaseEndMs()));
+        if (latestMs <= nowMs + waitMsMax + CLOCK_SKEW_MS_MAX) {
+            return row;
+        }
+        return RepairRow.of(
+                        row.missing(),
+                        row.leftCount(),
+                        row.survey(),
+                        Math.min(row.sinceMs(), nowMs),
+                        nowMs)
+                .withLeaving(row.leaving(), row.leftCount(), row.survey(), nowMs);
     }
 
     /** The lease of the command under way has ended, and some outcomes are not known. */

@@ -89,9 +89,7 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         table = new RepairTable(store);
         cluster = RepairCluster.over(map.get());
         forget(); // the same instance is started again when its last words were taken back
-        synchronized (load) {
-            table.eachUnderWay((command, row) -> share.begin(command, row.survey(), cluster));
-        }
+        table.forEach((chunk, row) -> resume(chunk, row, taskContext.currentSystemTimeMs()));
         var _ = taskContext.schedule(TICK, PunctuationType.WALL_CLOCK_TIME, this::tick);
     }
 
@@ -107,6 +105,17 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         }
         if (hasEnded) {
             begin(nowMs, LOOKS_PER_END_MAX);
+        }
+    }
+
+    private void resume(ChunkId chunk, RepairRow stored, long nowMs) {
+        RepairRow row = RepairFold.withoutFutureTimes(stored, limits, nowMs);
+        table.replace(chunk, stored, row);
+        RepairScheduled command = row.underWay();
+        if (command != null) {
+            synchronized (load) {
+                share.begin(command, row.survey(), cluster);
+            }
         }
     }
 

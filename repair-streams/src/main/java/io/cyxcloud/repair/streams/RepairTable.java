@@ -1,7 +1,6 @@
 package io.cyxcloud.repair.streams;
 
 import io.cyxcloud.events.codec.AvroCodec;
-import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.state.RepairRow;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.value.ChunkId;
@@ -88,19 +87,17 @@ final class RepairTable {
         return due;
     }
 
-    /** Every command that is under way, with its row. */
-    void eachUnderWay(BiConsumer<RepairScheduled, RepairRow> visitor) {
+    /** Visits every row. The visitor may replace the row that it is given. */
+    void forEach(BiConsumer<ChunkId, RepairRow> visitor) {
         Bytes from = Bytes.wrap(new byte[] {CHUNK});
         Bytes end = Bytes.wrap(new byte[] {CHUNK + 1});
         try (KeyValueIterator<Bytes, byte[]> rows = store.range(from, end)) {
             while (rows.hasNext()) {
                 KeyValue<Bytes, byte[]> entry = rows.next();
-                if (entry.key.get()[0] == CHUNK) {
-                    RepairRow row = ROW.decode(entry.value);
-                    RepairScheduled command = row.underWay();
-                    if (command != null) {
-                        visitor.accept(command, row);
-                    }
+                byte[] key = entry.key.get();
+                if (key[0] == CHUNK) {
+                    visitor.accept(
+                            chunk(ByteBuffer.wrap(key, 1, CHUNK_BYTES)), ROW.decode(entry.value));
                 }
             }
         }

@@ -241,6 +241,18 @@ class RepairTopologyTest {
         task.init(context);
         assertThat(load.count()).as("what is under way there").isEqualTo(1);
         task.close();
+
+        long yearAheadMs = NOW_MS + Duration.ofDays(365).toMillis();
+        context.setCurrentSystemTimeMs(yearAheadMs);
+        task.init(context);
+        context.scheduledPunctuators().getLast().getPunctuator().punctuate(yearAheadMs);
+        task.close();
+        context.resetForwards();
+        context.setCurrentSystemTimeMs(NOW_MS);
+        task.init(context);
+        context.scheduledPunctuators().getLast().getPunctuator().punctuate(NOW_MS);
+        assertThat(context.forwarded()).as("a clock that was ahead delays no repair").hasSize(1);
+        task.close();
         store.close();
     }
 

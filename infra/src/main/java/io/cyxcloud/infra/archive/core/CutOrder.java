@@ -31,10 +31,14 @@ public final class CutOrder {
         return groups;
     }
 
-    /** What is kept for ever, but for schemas: the software that imports has them. */
+    /**
+     * Returns the topics that are kept forever, except two. The importing software has the schemas.
+     * The quarantine refers to offsets that an import changes, so it is rebuilt afterwards.
+     */
     public static List<Topic<?>> topics() {
         return Topics.ALL.stream()
                 .filter(topic -> topic.kept() == Kept.FOREVER && !topic.equals(Topics.SCHEMAS))
+                .filter(topic -> !topic.equals(Topics.QUARANTINE))
                 .toList();
     }
 

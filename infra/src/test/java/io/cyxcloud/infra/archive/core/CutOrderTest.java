@@ -9,13 +9,14 @@ import org.junit.jupiter.api.Test;
 
 class CutOrderTest {
     @Test
-    void everyTopicThatIsKeptForEverIsExportedOnceButForSchemas() {
+    void everyTopicThatIsKeptForEverIsExportedOnceExceptSchemasAndQuarantine() {
         assertThat(CutOrder.groups().stream().flatMap(List::stream).toList())
                 .doesNotHaveDuplicates()
                 .hasSameElementsAs(
                         Topics.ALL.stream()
                                 .filter(topic -> topic.kept() == Topic.Kept.FOREVER)
                                 .filter(topic -> !topic.equals(Topics.SCHEMAS))
+                                .filter(topic -> !topic.equals(Topics.QUARANTINE))
                                 .toList());
     }
 

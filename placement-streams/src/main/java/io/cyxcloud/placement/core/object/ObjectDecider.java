@@ -8,6 +8,7 @@ import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.CommitPart;
 import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
+import io.cyxcloud.events.object.ObjectCommand.ConfirmTime;
 import io.cyxcloud.events.object.ObjectCommand.ExpireUpload;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.ForVersion;
@@ -85,7 +86,7 @@ public final class ObjectDecider {
                                             apply.lifecycle(),
                                             apply.notifications()))
                             : Decision.reply(new ObjectAccepted());
-            case NoteTime _, TrimHistory _ -> Decision.reply(new ObjectAccepted());
+case NoteTime _, TrimHistory _, ConfirmTime _ -> Decision.reply(new ObjectAccepted());
             case ForKey forKey -> decideForKey(state, forKey, logMs);
         };
     }

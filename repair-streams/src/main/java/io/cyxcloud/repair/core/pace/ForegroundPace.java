@@ -46,9 +46,9 @@ public final class ForegroundPace {
                         _ -> new OfNode(new YieldingShare(limits.floor(), limits.nodeRise())));
         node.share.heard(beat.gatewayReadCount(), beat.gatewayReadP99Us(), atMs);
         node.heardMs = atMs;
-        if (atMs >= forgetMs) {
+        if (atMs >= forgetMs || atMs < forgetMs - 2 * FORGOTTEN_MS) {
             forgetMs = atMs + FORGOTTEN_MS;
-            nodes.values().removeIf(other -> atMs - other.heardMs > FORGOTTEN_MS);
+            nodes.values().removeIf(other -> Math.abs(atMs - other.heardMs) > FORGOTTEN_MS);
         }
     }
 

@@ -58,7 +58,7 @@ final class YieldingShare {
     }
 
     private void advance(long atMs) {
-        if (stepEndMs == 0) {
+        if (stepEndMs == 0 || atMs < stepEndMs - MINUTE_MS) { // or the clock was set back
             stepEndMs = atMs + STEP_MS;
             minuteEndMs = atMs + MINUTE_MS;
         }

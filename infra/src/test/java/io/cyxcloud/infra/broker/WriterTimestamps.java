@@ -1,0 +1,57 @@
+package io.cyxcloud.infra.broker;
+
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.topic.Topic;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
+import org.awaitility.Awaitility;
+
+/** Makes a broker-stamped topic keep its writers' timestamps until this is closed. */
+public final class WriterTimestamps implements AutoCloseable {
+    private final Admin admin;
+    private final Topic<?> topic;
+
+    public WriterTimestamps(KafkaAccess kafka, Topic<?> topic) {
+        this.admin = Admin.create(kafka.with(Map.of()));
+        this.topic = topic;
+        set(TopicDefinition.BY_WRITER);
+    }
+
+    @Override
+    public void close() {
+        try (admin) {
+            set(TopicDefinition.stampedBy(topic));
+        }
+    }
+
+    /**
+     * A broker applies metadata changes in order, and describes a change just before it applies it.
+     * So the first change is in force once a second one is described.
+     */
+    private void set(String type) {
+        alter(TopicDefinition.STAMPED_BY, type);
+        alter("file.delete.delay.ms", type.equals(TopicDefinition.BY_WRITER) ? "60001" : "60000");
+    }
+
+    private void alter(String name, String value) {
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
+        AlterConfigOp change =
+                new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET);
+        var _ =
+                admin.incrementalAlterConfigs(Map.of(resource, List.of(change)))
+                        .all()
+                        .toCompletionStage()
+                        .toCompletableFuture()
+                        .join();
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(30))
+                .until(() ->
+                        admin.describeConfigs(List.of(resource)).all().get().values().stream()
+                                .allMatch(config -> config.get(name).value().equals(value)));
+    }
+}
