@@ -4,6 +4,7 @@ import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.RecordLookup;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -12,9 +13,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +31,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class RetentionBackstop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RetentionBackstop.class);
+
+    /** Kafka's default {@code segment.ms} and a day: a record outlives its retention by less. */
+    private static final Duration SEGMENT_AGE_MAX = Duration.ofDays(8);
 
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(
@@ -65,24 +71,45 @@ public final class RetentionBackstop implements AutoCloseable {
             if (!clocksAgree(lookup, nowMs)) {
                 return;
             }
-            Map<TopicPartition, OffsetSpec> times = new HashMap<>();
-            partitions(admin)
-                    .forEach(partition -> times.put(partition, OffsetSpec.forTimestamp(sinceMs)));
             Map<TopicPartition, RecordsToDelete> expired = new HashMap<>();
-            AdminAnswers.get(admin.listOffsets(times).all())
-                    .forEach((partition, first) -> {
-                        if (first.timestamp() > nowMs + RecordLookup.FUTURE_MS) {
-                            long kept =
-                                    lookup.firstSince(partition, first.offset(), sinceMs, nowMs);
-                            LOG.info(
-                                    "deleting {} before offset {}: it begins in the future",
-                                    partition,
-                                    kept);
-                            expired.put(partition, RecordsToDelete.beforeOffset(kept));
-                        }
-                    });
+            for (TopicPartition partition : partitions(admin)) {
+                long begin = offset(admin, partition, OffsetSpec.earliest()).offset();
+                if (isOverdue(lookup, partition, begin, nowMs)) {
+                    ListOffsetsResultInfo first =
+                            offset(admin, partition, OffsetSpec.forTimestamp(sinceMs));
+                    long kept =
+                            first.offset() >= 0
+                                            && first.timestamp() <= nowMs + RecordLookup.FUTURE_MS
+                                    ? first.offset()
+                                    : lookup.firstSince(
+                                            partition,
+                                            Math.max(begin, first.offset()),
+                                            sinceMs,
+                                            nowMs);
+                    LOG.info(
+                            "deleting the expired records of {} before offset {}", partition, kept);
+                    expired.put(partition, RecordsToDelete.beforeOffset(kept));
+                }
+            }
             AdminAnswers.get(admin.deleteRecords(expired).all());
         }
+    }
+
+    /** Returns whether the first record is from the future, or Kafka should have deleted it. */
+    private static boolean isOverdue(
+            RecordLookup lookup, TopicPartition partition, long begin, long nowMs) {
+        long oldestMs = nowMs - TopicDefinition.KEPT_DAYS.plus(SEGMENT_AGE_MAX).toMillis();
+        return lookup.first(partition, begin, lookup.end(partition))
+                .filter(first ->
+                        first.timestamp() < oldestMs
+                                || first.timestamp() > nowMs + RecordLookup.FUTURE_MS)
+                .isPresent();
+    }
+
+    private static ListOffsetsResultInfo offset(
+            Admin admin, TopicPartition partition, OffsetSpec spec) throws InterruptedException {
+        return AdminAnswers.get(
+                admin.listOffsets(Map.of(partition, spec)).partitionResult(partition));
     }
 
     private static boolean clocksAgree(RecordLookup lookup, long nowMs) {
@@ -95,11 +122,19 @@ public final class RetentionBackstop implements AutoCloseable {
                         .isPresent();
     }
 
+    /** Returns the partitions of the topics that are kept for days, unless that was changed. */
     private static List<TopicPartition> partitions(Admin admin) throws InterruptedException {
-        List<String> names =
+        List<ConfigResource> topics =
                 Topics.ALL.stream()
                         .filter(topic -> topic.kept() == Topic.Kept.DAYS)
-                        .map(Topic::name)
+                        .map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic.name()))
+                        .toList();
+        String retentionMs = String.valueOf(TopicDefinition.KEPT_DAYS.toMillis());
+        List<String> names =
+                AdminAnswers.get(admin.describeConfigs(topics).all()).entrySet().stream()
+                        .filter(topic ->
+                                retentionMs.equals(topic.getValue().get("retention.ms").value()))
+                        .map(topic -> topic.getKey().name())
                         .toList();
         List<TopicPartition> partitions = new ArrayList<>();
         AdminAnswers.get(admin.describeTopics(names).allTopicNames())

@@ -3,10 +3,13 @@ package io.cyxcloud.infra.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.infra.broker.RetentionBackstop;
+import io.cyxcloud.infra.broker.TestBroker;
 import io.cyxcloud.infra.quarantine.QuarantineLog;
 import io.cyxcloud.placement.streams.KafkaLastTold;
 import java.io.IOException;
@@ -129,14 +132,19 @@ class ForeignRecordsAndClockIT {
         }
     }
 
-    private void otherReadersSkipForeignRecords(TestCluster cluster) {
+    private void otherReadersSkipForeignRecords(TestCluster cluster) throws Exception {
         KafkaLastTold last = new KafkaLastTold(kafka(cluster));
         assertThat(last.clusterMap().nodes()).hasSize(14);
         assertThat(last.source(Topics.BUCKET_EVENTS, 0)).isNotNegative();
         assertThat(cli(0, "usage", "--open", "--json")).isNotEmpty();
         String export = folder.resolve("export").toString();
         assertThat(cli(0, "log", "export", "--to", export)).contains("step 1");
-        assertThat(Commands.said("log", "verify", "--from", export)).isNotEmpty();
+        try (TestBroker other = TestBroker.start(Files.createDirectory(folder.resolve("other")))) {
+            String bootstrap = other.kafka().bootstrapServers();
+            var _ = Commands.said("log", "import", "--from", export, "--bootstrap", bootstrap);
+            KafkaAccess imported = KafkaAccess.of(bootstrap);
+            assertThat(new KafkaLastTold(imported).clusterMap().nodes()).hasSize(14);
+        }
     }
 
     private void replayMatches() throws IOException {
@@ -151,6 +159,33 @@ class ForeignRecordsAndClockIT {
                         digests.toString(),
                         "--into",
                         folder.resolve("replayed").toString());
+
+        // A replay to a time must not stop at the record from the future.
+        String into = folder.resolve("replayed-now").toString();
+        ObjectMapper json = new ObjectMapper();
+        long rows = 0;
+        for (JsonNode digest :
+                json.readTree(
+                        cli(
+                                0,
+                                "replay",
+                                "--to",
+                                Instant.now().toString(),
+                                "--json",
+                                "--into",
+                                into))) {
+            rows += objectRows(digest);
+        }
+        for (JsonNode digest : json.readTree(digests.toFile())) {
+            rows -= objectRows(digest);
+        }
+        assertThat(rows).as("rows in the replay minus live rows").isZero();
+    }
+
+    private static long objectRows(JsonNode digest) {
+        return digest.required("table").asText().equals("OBJECTS")
+                ? digest.required("rowCount").asLong()
+                : 0;
     }
 
     private static void retentionPassesARecordFromTheFuture(

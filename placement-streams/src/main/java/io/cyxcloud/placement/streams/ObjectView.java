@@ -131,7 +131,9 @@ public final class ObjectView {
      */
     public List<Map<String, String>> latestTags(
             BucketId bucket, String key, ObjectRow past, long timeMs) {
-        return open.readTogether(() -> tables.versions().latestTags(bucket, key, past, timeMs));
+        return open.readTogether(() ->
+                tables.versions()
+                        .latestTags(bucket, key, past, ClockTable.read(rows).historyMs(timeMs)));
     }
 
     /** When something of the key was erased last, by the log's time, Unix ms; 0 for never. */
