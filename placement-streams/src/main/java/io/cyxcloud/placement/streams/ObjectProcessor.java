@@ -137,12 +137,17 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
             RecordMetadata at,
             boolean tells) {
         long historyMs = clock.historyMs();
- long leaseMs = clock.leaseMs(command);
+        long leaseMs = clock.leaseMs(command);
         ObjectState before = tables.load(command);
         HistoryTables history = tables.versions().history();
         Decision<ObjectEvent, ObjectReply> decision =
-StreamLease.guardRestore(StreamLease.guard(ObjectDecider.decide(before, command, clock.expiryMs()), command, leaseMs), command,
- history.trimmedBeforeMs() - historyMs + leaseMs);
+                StreamLease.guardRestore(
+                        StreamLease.guard(
+                                ObjectDecider.decide(before, command, clock.expiryMs()),
+                                command,
+                                leaseMs),
+                        command,
+                        history.trimmedBeforeMs() - historyMs + leaseMs);
         if (tells) {
             tellStreams(before, decision.events(), command, record, at); // before parts are gone
         }
@@ -151,12 +156,16 @@ StreamLease.guardRestore(StreamLease.guard(ObjectDecider.decide(before, command,
                 .write(() -> {
                     tables.store(command, before, after, new CommandMoment(historyMs, at.offset()));
                     // the time before the rows that go by it: a read looks at them the other way
-rows.putPosition(0, at.offset(), historyMs);
- clocks.store(clock);
- if (command instanceof TrimHistory trim) {
- history.trim(historyMs - trim.keepMs());
- }
- history.purge(historyMs - limits.garbage().horizonMs(), command instanceof NoteTime || command instanceof TrimHistory ? HistoryTables.PURGED_PER_TIME_MAX : HistoryTables.PURGED_PER_COMMAND_MAX);
+                    rows.putPosition(0, at.offset(), historyMs);
+                    clocks.store(clock);
+                    if (command instanceof TrimHistory trim) {
+                        history.trim(historyMs - trim.keepMs());
+                    }
+                    history.purge(
+                            historyMs - limits.garbage().horizonMs(),
+                            command instanceof NoteTime || command instanceof TrimHistory
+                                    ? HistoryTables.PURGED_PER_TIME_MAX
+                                    : HistoryTables.PURGED_PER_COMMAND_MAX);
                 });
         if (tells) {
             tell(EVENT, decision.events(), record, at, PlacementTopology.OBJECT_EVENT_SINK);

@@ -80,7 +80,7 @@ final class ObjectTables {
             case SealBucket seal -> state(seal, empty(seal.bucket()));
             case UnsealBucket unseal -> state(unseal, false);
             case ApplyBucketRules apply -> state(apply, false);
-case NoteTime _, TrimHistory _, ConfirmTime _ -> ObjectState.EMPTY;
+            case NoteTime _, TrimHistory _, ConfirmTime _ -> ObjectState.EMPTY;
         };
     }
 
@@ -147,7 +147,9 @@ case NoteTime _, TrimHistory _, ConfirmTime _ -> ObjectState.EMPTY;
                     SealBucket _,
                     UnsealBucket _,
                     ApplyBucketRules _,
-NoteTime _, ConfirmTime _, TrimHistory _ ->
+                    NoteTime _,
+                    ConfirmTime _,
+                    TrimHistory _ ->
                     List.of();
         };
     }

@@ -96,11 +96,6 @@ public final class ObjectView {
         return open.readTogether(() -> ClockTable.read(rows));
     }
 
-    /** The partition's {@link PartitionClock#historyMs() history time}, ms. */
-    public long logMs() {
-        return open.read(() -> rows.timeMs(0));
-    }
-
     /** The configured history window, ms. */
     public long horizonMs() {
         return horizonMs;

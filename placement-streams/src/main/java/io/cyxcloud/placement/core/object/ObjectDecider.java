@@ -86,7 +86,7 @@ public final class ObjectDecider {
                                             apply.lifecycle(),
                                             apply.notifications()))
                             : Decision.reply(new ObjectAccepted());
-case NoteTime _, TrimHistory _, ConfirmTime _ -> Decision.reply(new ObjectAccepted());
+            case NoteTime _, TrimHistory _, ConfirmTime _ -> Decision.reply(new ObjectAccepted());
             case ForKey forKey -> decideForKey(state, forKey, logMs);
         };
     }
