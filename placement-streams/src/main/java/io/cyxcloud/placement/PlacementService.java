@@ -5,7 +5,6 @@ import io.cyxcloud.events.log.FaultPauses;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.log.LogUnavailableException;
-import io.cyxcloud.events.log.StreamsClients;
 import io.cyxcloud.events.object.ObjectCommand.NoteTime;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.topic.RecordKeys;
@@ -15,6 +14,7 @@ import io.cyxcloud.placement.client.CommandLog;
 import io.cyxcloud.placement.client.Metadata;
 import io.cyxcloud.placement.client.MetadataRoute;
 import io.cyxcloud.placement.client.RoutedMetadata;
+import io.cyxcloud.placement.integrity.FoldClients;
 import io.cyxcloud.placement.query.KafkaLogEnds;
 import io.cyxcloud.placement.query.ObservedRoute;
 import io.cyxcloud.placement.query.QueryListener;
@@ -32,8 +32,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.streams.CloseOptions;
-import org.apache.kafka.streams.CloseOptions.GroupMembershipOperation;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
 import org.slf4j.Logger;
@@ -50,12 +48,11 @@ public final class PlacementService implements AutoCloseable {
     /** Of a question that {@link #metadata} asks. */
     private static final Duration CALL_MAX = Duration.ofSeconds(10);
 
-    private static final Duration STOP_MAX = Duration.ofSeconds(15);
     private static final long READY_POLL_MS = 20;
     private static final Logger LOG = LoggerFactory.getLogger(PlacementService.class);
 
     private final EventLog log;
-    private final KafkaStreams streams;
+    private final FoldSupervisor folds;
     private final FaultPauses pauses = new FaultPauses("a stream thread of placement");
     private final StreamsOwners owners;
     private final ServedPartitions served = new ServedPartitions();
@@ -69,19 +66,16 @@ public final class PlacementService implements AutoCloseable {
     private PlacementService(
             PlacementConfig config, KafkaAccess kafka, EventLog log, QueryListener listener) {
         this.log = log;
-        streams =
-                new KafkaStreams(
-                        PlacementTopology.build(served, limits(config.rules(), kafka, log)),
-                        StreamsProperties.of(config, kafka),
-                        new StreamsClients());
-        streams.setUncaughtExceptionHandler(fault -> {
-            pauses.pause(fault);
-            return StreamThreadExceptionResponse.REPLACE_THREAD;
-        });
+        FoldLimits limits = limits(config.rules(), kafka, log);
+        folds =
+                new FoldSupervisor(
+                        kafka,
+                        log,
+                        served.evidence(),
+                        config.stateDir(),
+                        () -> newStreams(config, kafka, limits));
         ends = new KafkaLogEnds(kafka);
-        owners =
-                new StreamsOwners(
-                        StreamsOwners.group(streams), served, config.endpoint(), ends::silence);
+        owners = new StreamsOwners(folds::group, served, config.endpoint(), ends::silence);
         queries =
                 new ObservedRoute(
                         new QueryService(
@@ -95,10 +89,17 @@ public final class PlacementService implements AutoCloseable {
             server = new QueryServer(config.endpoint(), config.tls(), queries);
         } catch (RuntimeException e) {
             queries.close();
-            streams.close(Duration.ZERO);
+            folds.close();
             throw e;
         }
-        streams.start();
+        try {
+            folds.start();
+        } catch (RuntimeException e) {
+            server.close();
+            queries.close();
+            folds.close();
+            throw e;
+        }
         metadata = new RoutedMetadata(queries, CommandLog.of(log), CALL_MAX);
         lifecycles =
                 LifecycleSweep.start(
@@ -148,9 +149,9 @@ public final class PlacementService implements AutoCloseable {
 
     /** Why this instance cannot answer as it should; empty when it can. */
     public Optional<String> complaint() {
-        KafkaStreams.State state = streams.state();
-        if (state != KafkaStreams.State.RUNNING) {
-            return Optional.of("its folds are " + state);
+        Optional<String> problem = folds.problem();
+        if (problem.isPresent()) {
+            return problem;
         }
         Duration silence = ends.silence();
         return silence.compareTo(StreamsOwners.SILENCE_MAX) < 0
@@ -194,14 +195,23 @@ public final class PlacementService implements AutoCloseable {
         lifecycles.close();
         server.close();
         pauses.close();
-        // the others need not wait until its silence is noticed
-        if (!streams.close(
-                CloseOptions.timeout(STOP_MAX)
-                        .withGroupMembershipOperation(GroupMembershipOperation.LEAVE_GROUP))) {
-            LOG.warn("the stream threads did not stop within {}", STOP_MAX);
-        }
+        folds.close();
         metadata.close();
         queries.close();
+    }
+
+    private KafkaStreams newStreams(PlacementConfig config, KafkaAccess kafka, FoldLimits limits) {
+        FoldClients clients = new FoldClients(APPLICATION_ID, served.evidence());
+        KafkaStreams streams =
+                new KafkaStreams(
+                        PlacementTopology.build(served, limits, clients),
+                        StreamsProperties.of(config, kafka),
+                        clients);
+        streams.setUncaughtExceptionHandler(fault -> {
+            pauses.pause(fault);
+            return StreamThreadExceptionResponse.REPLACE_THREAD;
+        });
+        return streams;
     }
 
     private static FoldLimits limits(PlacementRules rules, KafkaAccess kafka, EventLog log) {

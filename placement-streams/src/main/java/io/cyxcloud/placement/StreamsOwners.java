@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsMetadata;
 
 /**
@@ -46,14 +45,6 @@ final class StreamsOwners implements PartitionOwners {
         this.served = served;
         this.self = self;
         this.silence = silence;
-    }
-
-    /** What a running application's group knows. */
-    static Supplier<Collection<StreamsMetadata>> group(KafkaStreams streams) {
-        return () ->
-                streams.state().isRunningOrRebalancing()
-                        ? streams.metadataForAllStreamsClients()
-                        : List.of();
     }
 
     @Override

@@ -20,6 +20,9 @@ public sealed interface StreamEvent {
 
         /** The command there that it follows from. */
         long offset();
+
+        /** Log time of that command, Unix ms. */
+        long atMs();
     }
 
     /**
@@ -54,8 +57,19 @@ public sealed interface StreamEvent {
      *
      * @param partition object partition that says so
      * @param partitionCount how many object partitions there are
+     * @param offset the last command that the checksum covers, or {@link #NO_CHECKSUM}
+     * @param checksum of all references and releases that the commands up to {@code offset} imply
+     *     for the receiving chunk partition
      */
-    record ObjectsFolded(int partition, int partitionCount, long upToMs) implements StreamEvent {
+    record ObjectsFolded(int partition, int partitionCount, long upToMs, long offset, long checksum)
+            implements StreamEvent {
+        public static final long NO_CHECKSUM = -1;
+
+        /** Creates a watermark without a checksum. */
+        public ObjectsFolded(int partition, int partitionCount, long upToMs) {
+            this(partition, partitionCount, upToMs, NO_CHECKSUM, 0);
+        }
+
         public ObjectsFolded {
             if (partition < 0 || partition >= partitionCount) {
                 throw new IllegalArgumentException(

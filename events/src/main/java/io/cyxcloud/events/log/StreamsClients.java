@@ -8,7 +8,7 @@ import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.processor.internals.DefaultKafkaClientSupplier;
 
 /** The clients of Kafka Streams, but for an admin client that forgets lost leaders. Thread-safe. */
-public final class StreamsClients extends DefaultKafkaClientSupplier {
+public class StreamsClients extends DefaultKafkaClientSupplier {
     /** A thread that stands still for one has been fenced already, if it had anything to do. */
     private static final int TRANSACTIONS_PER_REBALANCE_MAX = 3;
 

@@ -9,6 +9,7 @@ import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.identity.IdentityCommand;
 import io.cyxcloud.events.identity.IdentityEvent;
+import io.cyxcloud.events.integrity.IntegrityEvent;
 import io.cyxcloud.events.log.SchemaAdded;
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.node.MembershipCommand;
@@ -210,6 +211,14 @@ public final class Topics {
                     Spread.ONE,
                     Kept.FOREVER);
 
+    public static final Topic<IntegrityEvent> LOG_INTEGRITY =
+            new Topic<>(
+                    "cyx.log-integrity",
+                    "detected losses of records, and their reconciliation",
+                    IntegrityEvent.class,
+                    Spread.ONE,
+                    Kept.FOREVER);
+
     public static final List<Topic<?>> ALL =
             List.of(
                     BUCKET_COMMANDS,
@@ -234,7 +243,8 @@ public final class Topics {
                     USAGE_EVENTS,
                     SETTLEMENT_EVENTS,
                     SCHEMAS,
-                    QUARANTINE);
+                    QUARANTINE,
+                    LOG_INTEGRITY);
 
     /** Those with so many records that they are shown only to who asks for them. */
     public static final Set<Topic<?>> LOUD = Set.of(HEARTBEATS, ACCESS_LOG);

@@ -2,7 +2,6 @@ package io.cyxcloud.infra.archive;
 
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.infra.archive.core.Cut;
-import io.cyxcloud.infra.broker.AdminAnswers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -112,10 +111,10 @@ public final class LogCopy implements AutoCloseable {
         }
     }
 
-    /** An imported log is another one. */
+    /** An imported or reconciled log is another one. */
     private String cluster() throws InterruptedException {
         try (Admin admin = Admin.create(kafka.with(Map.of("client.id", "cyxcloud-log-copy")))) {
-            return AdminAnswers.get(admin.describeCluster().clusterId());
+            return new LogIdentity(kafka, admin).current();
         }
     }
 

@@ -10,7 +10,6 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.archive.CutChain.Link;
 import io.cyxcloud.infra.archive.core.Cut;
-import io.cyxcloud.infra.broker.AdminAnswers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,6 +56,7 @@ public final class LogExport implements AutoCloseable {
     private final int stepBytesMax;
     private final CutChain chain;
     private final Consumer<Cut> reports;
+    private final LogIdentity identity;
     private final String cluster;
     private final Map<TopicPartition, Long> next = new HashMap<>();
     private @Nullable Link last;
@@ -87,7 +87,8 @@ public final class LogExport implements AutoCloseable {
         this.log = new ClosedEnds(admin);
         this.consumer = consumer(kafka);
         try {
-            this.cluster = AdminAnswers.get(admin.describeCluster().clusterId());
+            this.identity = new LogIdentity(kafka, admin);
+            this.cluster = identity.current();
             this.last = chain.last().orElse(null);
             if (last != null) {
                 resume(last.cut());
@@ -98,13 +99,17 @@ public final class LogExport implements AutoCloseable {
         }
     }
 
-    private void resume(Cut done) {
-        if (!done.cluster().equals(cluster)) {
+    private void requireSameLog(String exported, String current) {
+        if (!exported.equals(current)) {
             throw new OperatorException(
-                    ("%s has the log of the Kafka cluster %s, and this is %s: an imported log is"
-                                    + " exported to a new place")
-                            .formatted(archive, done.cluster(), cluster));
+                    ("%s has the log of the Kafka cluster %s, and this is %s: an imported or"
+                                    + " reconciled log is exported to a new place")
+                            .formatted(archive, exported, current));
         }
+    }
+
+    private void resume(Cut done) {
+        requireSameLog(done.cluster(), cluster);
         done.ends()
                 .forEach((topic, ends) -> {
                     for (int p = 0; p < ends.size(); p++) {
@@ -138,6 +143,7 @@ public final class LogExport implements AutoCloseable {
 
     private Optional<Cut> run(long nowMs, Map<TopicPartition, Long> ends)
             throws IOException, InterruptedException {
+        requireSameLog(cluster, identity.current());
         requireWhole(ends);
         consumer.assign(ends.keySet());
         consumer.resume(ends.keySet());

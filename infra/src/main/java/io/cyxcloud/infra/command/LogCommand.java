@@ -23,7 +23,8 @@ import picocli.CommandLine.Spec;
 /** The event log as files, for the day on which the brokers are lost. */
 @Command(
         name = "log",
-        description = "Export the event log to files, and import it into new brokers.")
+        description = "Export and import the event log, or reconcile it after a loss.",
+        subcommands = ReconcileCommand.class)
 @SuppressWarnings("NullAway.Init") // picocli sets the field
 public final class LogCommand {
     private static final long MS = 1_000;

@@ -11,6 +11,7 @@ import io.cyxcloud.infra.pki.ClusterAuthority;
 import io.cyxcloud.infra.process.ChildProcess;
 import io.cyxcloud.infra.process.Leftovers;
 import io.cyxcloud.infra.process.Supervisor;
+import io.cyxcloud.infra.reconcile.LogReconciliation;
 import io.cyxcloud.infra.roles.RoleKind;
 import io.cyxcloud.infra.roles.RootCredentials;
 import java.io.IOException;
@@ -150,6 +151,13 @@ public final class DevCluster implements AutoCloseable {
         }
         try (BrokerLink broker = new BrokerLink(config.kafka())) {
             broker.createTopics();
+        }
+        try (LogReconciliation reconciliation = new LogReconciliation(config.kafka(), LOG::info)) {
+            if (reconciliation
+                    .state()
+                    .reconciling()) { // no command can finish it while we are down
+                reconciliation.run();
+            }
         }
         // metadata first: nodes start while it waits for its partitions
         startListening(

@@ -1,5 +1,7 @@
 package io.cyxcloud.infra.status;
 
+import io.cyxcloud.events.integrity.IntegrityEvent;
+import io.cyxcloud.events.integrity.IntegrityState;
 import io.cyxcloud.events.log.EventFeed;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogUnavailableException;
@@ -64,6 +66,7 @@ public final class ClusterWatch implements AutoCloseable {
     private final int objectPartitions;
     private final NodesFold nodes = new NodesFold();
     private final RepairsFold repairs = new RepairsFold();
+    private IntegrityState integrity = IntegrityState.INITIAL;
 
     private ClusterWatch(CyxConfig config, Map<Topic<?>, Integer> partitions, Duration countsMax) {
         KafkaAccess kafka = BrokerLink.access(config.kafka());
@@ -75,6 +78,8 @@ public final class ClusterWatch implements AutoCloseable {
                 new EventFeed(
                         kafka,
                         Map.of(
+                                Topics.LOG_INTEGRITY,
+                                0L,
                                 Topics.HEARTBEATS,
                                 nowMs - HEARTBEATS.toMillis(),
                                 Topics.REPAIR_COMMANDS,
@@ -145,6 +150,7 @@ public final class ClusterWatch implements AutoCloseable {
         switch (entry.value()) {
             case Heartbeat heartbeat -> nodes.apply(heartbeat, entry.timestampMs());
             case RepairScheduled command -> repairs.apply(command);
+            case IntegrityEvent event -> integrity = integrity.apply(event);
             case RepairEvent event -> repairs.apply(event);
             default -> throw new IllegalStateException("not asked for: " + entry.topic());
         }
@@ -153,6 +159,7 @@ public final class ClusterWatch implements AutoCloseable {
     private List<Alert> alerts() {
         List<Alert> alerts = new ArrayList<>(brokerDiskAlerts());
         NodeSpace.alert(nodes.map()).ifPresent(alerts::add);
+        integrity.alert().ifPresent(alerts::add);
         try {
             alerts.addAll(counts.alerts(MetadataTable.BUCKETS, 1));
             alerts.addAll(counts.alerts(MetadataTable.IDENTITY, 1));

@@ -62,6 +62,7 @@ class ArchitectureTest {
                 Rule.pure("io.cyxcloud.events.notification.."),
                 Rule.pure("io.cyxcloud.events.bucket.."),
                 Rule.pure("io.cyxcloud.events.chunk.."),
+                Rule.pure("io.cyxcloud.events.integrity.."),
                 Rule.pure("io.cyxcloud.events.node.."),
                 Rule.pure("io.cyxcloud.events.repair.."),
                 Rule.pure("io.cyxcloud.shardstore.hash.."),

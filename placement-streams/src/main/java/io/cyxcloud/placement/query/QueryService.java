@@ -190,7 +190,7 @@ public final class QueryService implements MetadataRoute {
         try {
             return served.object(find.partition())
                     .open()
-                    .outcome(find.offset())
+                    .outcome(find.offset(), find.commandId())
                     .map(ObjectOutcomeAnswer::new)
                     .orElse(null);
         } catch (NotServedException e) {
@@ -326,9 +326,9 @@ public final class QueryService implements MetadataRoute {
         return new SettingAnswer(view.setting(find.name(), find.setting()));
     }
 
-    private static MetadataAnswer outcome(BucketView view, FindBucketOutcome find) {
+    private MetadataAnswer outcome(BucketView view, FindBucketOutcome find) {
         return view.open()
-                .outcome(find.offset())
+                .outcome(find.offset(), find.commandId())
                 .<MetadataAnswer>map(BucketOutcomeAnswer::new)
                 .orElseGet(() -> outcomeByRow(view, find));
     }
@@ -353,12 +353,13 @@ public final class QueryService implements MetadataRoute {
         };
     }
 
-    private static MetadataAnswer outcome(IdentityView view, FindIdentityOutcome find) {
+    private MetadataAnswer outcome(IdentityView view, FindIdentityOutcome find) {
         IdentityReply reply =
-                view.open().outcome(find.offset()).orElseGet(() -> view.decided(find.commandId()));
+                view.open()
+                        .outcome(find.offset(), find.commandId())
+                        .orElseGet(() -> view.decided(find.commandId()));
         return switch (reply) {
-            case null ->
-                    new OutcomeUnknownAnswer("the command at " + find.offset() + " was applied");
+            case null -> outcomeUnknown(find.offset());
             case IdentityReply.Closed closed -> new IdentityOutcomeAnswer(closed);
             case IdentityReply.EntityDone done -> new EntityOutcomeAnswer(done);
         };
@@ -397,9 +398,9 @@ public final class QueryService implements MetadataRoute {
         };
     }
 
-    private static MetadataAnswer outcome(ObjectView view, FindObjectOutcome find) {
+    private MetadataAnswer outcome(ObjectView view, FindObjectOutcome find) {
         return view.open()
-                .outcome(find.offset())
+                .outcome(find.offset(), find.commandId())
                 .<MetadataAnswer>map(ObjectOutcomeAnswer::new)
                 .orElseGet(() -> outcomeByRow(view, find));
     }
@@ -537,19 +538,26 @@ public final class QueryService implements MetadataRoute {
         return new ObjectCountsAnswer(counted.counts(), counted.ageMs());
     }
 
+    private MetadataAnswer outcomeUnknown(long offset) {
+        return new OutcomeUnknownAnswer(
+                served.evidence().finding().isPresent()
+                        ? "the event log lost records; an operator must run 'cyxcloud log reconcile'"
+                        : "the command at " + offset + " was applied");
+    }
+
     /** After a move or a restart: the row tells, if this command wrote it last. */
-    private static MetadataAnswer outcomeByRow(BucketView view, FindBucketOutcome find) {
+    private MetadataAnswer outcomeByRow(BucketView view, FindBucketOutcome find) {
         BucketRow row = view.bucket(find.name());
         return row != null && row.lastCommand().equals(find.commandId())
                 ? new BucketOutcomeAnswer(new BucketDone(row))
-                : new OutcomeUnknownAnswer("the command at " + find.offset() + " was applied");
+                : outcomeUnknown(find.offset());
     }
 
-    private static MetadataAnswer outcomeByRow(ObjectView view, FindObjectOutcome find) {
+    private MetadataAnswer outcomeByRow(ObjectView view, FindObjectOutcome find) {
         boolean versioned = view.rules(find.bucket()).isVersioned();
         VersionRow newest = view.newest(find.bucket(), find.key());
         return newest == null || !newest.lastCommand().equals(find.commandId())
-                ? new OutcomeUnknownAnswer("the command at " + find.offset() + " was applied")
+                ? outcomeUnknown(find.offset())
                 : new ObjectOutcomeAnswer(
                         switch (newest) {
                             case ObjectRow row ->

@@ -59,7 +59,7 @@ final class BucketProcessor implements Processor<byte[], byte[], OutKey, byte[]>
         Optional<BucketCommand> command = Input.decode(COMMAND, record, at);
         BucketReply reply =
                 command.isPresent() ? apply(command.get(), record, at, tells) : passOver(at);
-        view.open().publish(at.offset(), reply);
+        view.open().publish(at.offset(), command.map(BucketCommand::commandId).orElse(null), reply);
     }
 
     @Override

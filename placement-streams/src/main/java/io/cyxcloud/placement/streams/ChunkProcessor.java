@@ -68,6 +68,12 @@ final class ChunkProcessor
 
     private static final int WALKED_CHUNKS_PER_STEP_MAX = 500;
 
+    /**
+     * An older retirement is being folded again by a rebuild, and the shard may since have moved
+     * back to that node. If the copy is still retired, the next scan of its node deletes it.
+     */
+    private static final long RETIREMENT_AGE_MAX_MS = Duration.ofHours(1).toMillis();
+
     /** Source topics; their order is their number in the store's positions. */
     static final List<String> SOURCES =
             List.of(
@@ -84,6 +90,7 @@ final class ChunkProcessor
     private Rows rows;
     private ChunkTables tables;
     private FoldedObjects folded;
+    private ReceivedReferences references;
     private GarbageSweep sweep;
     private DownNodes down;
     private TrimScan trims;
@@ -111,6 +118,7 @@ final class ChunkProcessor
         rows = new Rows(store);
         tables = new ChunkTables(rows);
         folded = new FoldedObjects(tables);
+        references = new ReceivedReferences(rows, served.evidence());
         sweep = new GarbageSweep(tables, limits, this);
         down = new DownNodes(tables, walkedChunksPerStepMax);
         trims = new TrimScan(rows, tables);
@@ -133,7 +141,15 @@ final class ChunkProcessor
         }
     }
 
+    /** After the log has lost records, rows may call live data garbage. */
+    private boolean isDeletionHeld() {
+        return served.evidence().finding().isPresent();
+    }
+
     private boolean sweepOn(long nowMs) {
+        if (isDeletionHeld()) {
+            return false; // a reconciliation restarts this task
+        }
         // a broker's clock that jumped ahead must not end every horizon at once
         view.open().write(() -> sweep.step(Math.min(folded.timeMs(), nowMs)));
         return tables.mayHaveDue(folded.timeMs());
@@ -210,10 +226,15 @@ final class ChunkProcessor
 
     private void fold(StreamEvent event) {
         switch (event) {
-            case ObjectsFolded said -> folded.apply(said);
+            case ObjectsFolded watermark -> {
+                if (references.accepts(watermark)) {
+                    folded.apply(watermark);
+                }
+            }
             case NodesDown said -> down.apply(said);
             case HistoryTrimmed trim -> trims.apply(trim);
             case StreamEvent.OfStream ofStream -> {
+                references.add(ofStream);
                 StreamRow before = tables.stream(ofStream.stream());
                 StreamRow after =
                         StreamFold.apply(
@@ -271,7 +292,9 @@ final class ChunkProcessor
             tables.replace(chunk.stream(), stream, StreamFold.heldBy(now, after.nodes()));
         }
         store(chunk, before, after, record, at);
-        if (event instanceof ShardRetired && !after.equals(before)) {
+        if (event instanceof ShardRetired
+                && !after.equals(before)
+                && context.currentSystemTimeMs() - event.atMs() < RETIREMENT_AGE_MAX_MS) {
             delete(event.shard(), event.node());
         }
         if (after.released() && after.holders().isEmpty()) {
@@ -375,7 +398,9 @@ final class ChunkProcessor
     }
 
     private void delete(ShardId shard, NodeId node) {
-        tell(new DeleteShards(node, List.of(shard), context.currentSystemTimeMs()));
+        if (!isDeletionHeld()) {
+            tell(new DeleteShards(node, List.of(shard), context.currentSystemTimeMs()));
+        }
     }
 
     private void tell(ChunkEvent event, long atMs, Headers id) {

@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 interface DigestedRows {
     /**
-     * Everything but what a store was told when it began anew, and sums of other rows, which older
+     * Everything but the bookkeeping of a running task, and sums of other rows, which older
      * software did not keep.
      */
     DigestedRows ALL =
-            (key, row) -> key.equals(StoreKeys.told()) || StoreKeys.isStoredSize(key) ? null : row;
+            (key, row) -> StoreKeys.isOfTask(key) || StoreKeys.isStoredSize(key) ? null : row;
 
     /** What of a row goes into a digest; null when nothing does. Must not look anything up. */
     byte @Nullable [] of(Bytes key, byte[] row);

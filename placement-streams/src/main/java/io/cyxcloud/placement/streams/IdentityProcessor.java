@@ -60,7 +60,8 @@ final class IdentityProcessor implements Processor<byte[], byte[], OutKey, byte[
         Optional<IdentityCommand> command = Input.decode(COMMAND, record, at);
         IdentityReply reply =
                 command.isPresent() ? apply(command.get(), record, at, tells) : passOver(at);
-        view.open().publish(at.offset(), reply);
+        view.open()
+                .publish(at.offset(), command.map(IdentityCommand::commandId).orElse(null), reply);
     }
 
     @Override

@@ -41,14 +41,20 @@ public final class KafkaLastTold implements LastTold {
 
     @Override
     public long source(Topic<?> events, int partition) {
+        return origin(events, partition).offset();
+    }
+
+    @Override
+    public Origin origin(Topic<?> events, int partition) {
         RecordDecoder<?> decoder = RecordDecoder.strict(events);
         return last(
                         new TopicPartition(events.name(), partition),
                         record ->
-                                OutKey.sourceOffset(record.headers()) >= 0
+                                EventIds.sourceOffset(record.headers()) >= 0
                                         && isOurs(decoder, record))
-                .map(record -> OutKey.sourceOffset(record.headers()))
-                .orElse(-1L);
+                .map(record ->
+                        new Origin(EventIds.sourceOffset(record.headers()), record.timestamp()))
+                .orElse(Origin.NONE);
     }
 
     private static boolean isOurs(RecordDecoder<?> decoder, ConsumerRecord<byte[], byte[]> record) {

@@ -32,4 +32,23 @@ public interface LastTold {
      * @return its offset; -1 when there is no event
      */
     long source(Topic<?> events, int partition);
+
+    /** Returns the command that the last event of a partition was derived from. */
+    default Origin origin(Topic<?> events, int partition) {
+        return Origin.NONE;
+    }
+
+    /**
+     * The command that an event was derived from.
+     *
+     * @param timestampMs of its record, Unix ms
+     */
+    record Origin(long offset, long timestampMs) {
+        static final Origin NONE = new Origin(-1, 0);
+
+        /** Whether a command precedes this one or is this one. A reused offset has a later time. */
+        boolean covers(long commandOffset, long commandTimestampMs) {
+            return commandOffset <= offset && commandTimestampMs <= timestampMs;
+        }
+    }
 }

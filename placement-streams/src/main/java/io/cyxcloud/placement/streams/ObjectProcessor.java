@@ -17,6 +17,7 @@ import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.events.query.Rejection;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.core.Decision;
 import io.cyxcloud.placement.core.object.ObjectDecider;
 import io.cyxcloud.placement.core.object.ObjectFold;
@@ -36,6 +37,7 @@ import org.apache.kafka.streams.processor.api.ProcessorContext;
 import org.apache.kafka.streams.processor.api.Record;
 import org.apache.kafka.streams.processor.api.RecordMetadata;
 import org.apache.kafka.streams.state.KeyValueStore;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Object commands of one partition: load, decide, fold, store, forward, publish. Its time is the
@@ -59,6 +61,8 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
     private ToldCommands told;
     private ClockTable clocks;
     private PartitionClock clock;
+    private SentReferences references;
+    private LastTold.@Nullable Origin lastNotified;
     private long announcedMs;
     private long quietSinceMs;
 
@@ -90,6 +94,8 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
         clock = ClockTable.read(rows);
         int partition = taskContext.taskId().partition();
         told = new ToldCommands(rows, () -> limits.told().source(Topics.OBJECT_EVENTS, partition));
+        references = new SentReferences(rows, limits.chunkPartitionCount());
+        lastNotified = null;
         view = served.openObjects(partition, rows, limits.garbage().horizonMs());
         clocks = new ClockTable(rows, view.open());
         var _ =
@@ -97,6 +103,10 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
                         Duration.ofMillis(limits.garbage().announceEveryMs()),
                         PunctuationType.WALL_CLOCK_TIME,
                         this::sendTimeWhenIdle);
+        announcedMs = 0;
+        if (derives && view.open().applied() >= 0) {
+            limits.sendTime().accept(partition); // its watermark lets the chunk partitions check us
+        }
     }
 
     @Override
@@ -120,9 +130,10 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
                                 at,
                                 tells)
                         : passOver(at);
-        view.open().publish(at.offset(), derives ? reply : null); // nobody asks a replay
+        CommandId id = command.map(ObjectCommand::commandId).orElse(null);
+        view.open().publish(at.offset(), id, derives ? reply : null); // nobody asks a replay
         if (tells && command.isPresent()) {
-            announce(at.partition(), stamped.timestamp());
+            announce(at, stamped.timestamp());
         }
     }
 
@@ -148,13 +159,15 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
                                 leaseMs),
                         command,
                         history.trimmedBeforeMs() - historyMs + leaseMs);
+        List<StreamEvent> streams = deriveStreams(before, decision.events(), command, at);
         if (tells) {
-            tellStreams(before, decision.events(), command, record, at); // before parts are gone
+            tellStreams(streams, record, at);
         }
         ObjectState after = ObjectFold.apply(before, decision.events());
         view.open()
                 .write(() -> {
                     tables.store(command, before, after, new CommandMoment(historyMs, at.offset()));
+                    references.add(streams);
                     // the time before the rows that go by it: a read looks at them the other way
                     rows.putPosition(0, at.offset(), historyMs);
                     clocks.store(clock);
@@ -170,13 +183,11 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
         if (tells) {
             tell(EVENT, decision.events(), record, at, PlacementTopology.OBJECT_EVENT_SINK);
             if (command instanceof ForKey forKey) {
-                tell(
-                        NOTIFICATION,
+                notifyOnce(
                         ObjectNews.derive(
                                 before, forKey, decision.events(), at.offset(), clock.timeMs()),
                         record,
-                        at,
-                        PlacementTopology.NOTIFICATION_SINK);
+                        at);
             }
         }
         if (tells && command instanceof TrimHistory) {
@@ -210,20 +221,39 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
         return new ObjectRejected(Rejection.INVALID_ARGUMENT, "not readable");
     }
 
-    private void tellStreams(
+    /** A reconciliation derives all events again, but must not repeat old notifications. */
+    private void notifyOnce(
+            List<ObjectNotification> notifications,
+            Record<byte[], byte[]> record,
+            RecordMetadata at) {
+        if (notifications.isEmpty()) {
+            return;
+        }
+        if (lastNotified == null) {
+            lastNotified = limits.told().origin(Topics.NOTIFICATIONS, at.partition());
+        }
+        if (!lastNotified.covers(at.offset(), record.timestamp())) {
+            tell(NOTIFICATION, notifications, record, at, PlacementTopology.NOTIFICATION_SINK);
+        }
+    }
+
+    /** Call it before the command's rows are stored: completing an upload removes its parts. */
+    private List<StreamEvent> deriveStreams(
             ObjectState before,
             List<ObjectEvent> events,
             ObjectCommand command,
-            Record<byte[], byte[]> record,
             RecordMetadata at) {
         List<UploadPart> parts =
                 StreamReferences.needsParts(events) ? tables.allParts(command) : List.of();
-        List<StreamEvent> streams =
-                StreamReferences.derive(
-                        before,
-                        events,
-                        parts,
-                        new StreamReferences.At(at.partition(), at.offset(), clock.timeMs()));
+        return StreamReferences.derive(
+                before,
+                events,
+                parts,
+                new StreamReferences.At(at.partition(), at.offset(), clock.timeMs()));
+    }
+
+    private void tellStreams(
+            List<StreamEvent> streams, Record<byte[], byte[]> record, RecordMetadata at) {
         for (int i = 0; i < streams.size(); i++) {
             if (streams.get(i) instanceof StreamEvent.OfStream event) {
                 context.forward(
@@ -238,19 +268,25 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
     }
 
     /** Behind what it says: on its way to a chunk partition nothing overtakes it. */
-    private void announce(int partition, long recordMs) {
+    private void announce(RecordMetadata at, long recordMs) {
         long timeMs = clock.timeMs();
         if (Math.abs(timeMs - announcedMs) < limits.garbage().announceEveryMs()) {
             return;
         }
         announcedMs = timeMs;
-        ObjectsFolded said = new ObjectsFolded(partition, limits.objectPartitionCount(), timeMs);
-        context.forward(
-                new Record<>(
-                        new OutKey(OutKey.ALL, RecordKeys.ofText("folded-" + partition)),
-                        STREAM.encode(said),
-                        recordMs),
-                PlacementTopology.STREAM_EVENT_SINK);
+        byte[] key = RecordKeys.ofText("folded-" + at.partition());
+        for (int to = 0; to < limits.chunkPartitionCount(); to++) {
+            var watermark =
+                    new ObjectsFolded(
+                            at.partition(),
+                            limits.objectPartitionCount(),
+                            timeMs,
+                            at.offset(),
+                            references.checksum(to));
+            context.forward(
+                    new Record<>(new OutKey(to, key), STREAM.encode(watermark), recordMs),
+                    PlacementTopology.STREAM_EVENT_SINK);
+        }
     }
 
     /** Time enters the log as a fact; without commands it would stand still. */

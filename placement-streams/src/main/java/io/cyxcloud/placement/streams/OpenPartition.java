@@ -3,6 +3,7 @@ package io.cyxcloud.placement.streams;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.query.Alert;
 import io.cyxcloud.events.query.AlertKind;
+import io.cyxcloud.events.value.CommandId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -125,6 +126,11 @@ public final class OpenPartition<R> {
         return Optional.ofNullable(outcomes == null ? null : outcomes.find(offset));
     }
 
+    /** The same, provided that this command was the one applied at the offset. */
+    public Optional<R> outcome(long offset, CommandId command) {
+        return Optional.ofNullable(outcomes == null ? null : outcomes.find(offset, command));
+    }
+
     /**
      * Reads from the store.
      *
@@ -199,8 +205,12 @@ public final class OpenPartition<R> {
     }
 
     void publish(long offset, @Nullable R reply) {
+        publish(offset, null, reply);
+    }
+
+    void publish(long offset, @Nullable CommandId command, @Nullable R reply) {
         if (reply != null && outcomes != null) {
-            outcomes.put(offset, reply);
+            outcomes.put(offset, command, reply);
         }
         advanceTo(offset).forEach(waiter -> waiter.done().complete(null));
     }

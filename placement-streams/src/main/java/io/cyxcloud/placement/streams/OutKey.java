@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serializer;
@@ -35,8 +34,6 @@ record OutKey(int partition, byte[] key) {
      */
     static final String EVENT_ID_HEADER = "cyx-event-id";
 
-    private static final int SOURCE_PARTS = 4;
-
     static final Serializer<OutKey> SERIALIZER = (_, out) -> out.key();
 
     static final StreamPartitioner<OutKey, byte[]> PARTITIONER =
@@ -59,21 +56,11 @@ record OutKey(int partition, byte[] key) {
         return eventId(source + "/" + partition + "/" + offset + "/" + index);
     }
 
-    /** The offset of what an event was derived from; -1 when it does not say. */
-    static long sourceOffset(Headers headers) {
-        Header id = headers.lastHeader(EVENT_ID_HEADER);
-        if (id == null || id.value() == null) {
-            return -1;
-        }
-        String[] parts = new String(id.value(), StandardCharsets.UTF_8).split("/", -1);
-        boolean wellFormed = parts.length == SOURCE_PARTS && parts[2].matches("[0-9]{1,18}");
-        return wellFormed ? Long.parseLong(parts[2]) : -1;
-    }
-
     /** What a command's events are told as: to the command's partition, each with its id. */
     static <E> List<Record<OutKey, byte[]>> records(
             AvroCodec<E> codec, List<E> events, Record<byte[], byte[]> command, RecordMetadata at) {
         OutKey key = new OutKey(at.partition(), command.key());
+        byte[] checksum = EventIds.sourceChecksum(command.key(), command.value());
         List<Record<OutKey, byte[]>> records = new ArrayList<>();
         for (int i = 0; i < events.size(); i++) {
             records.add(
@@ -81,7 +68,8 @@ record OutKey(int partition, byte[] key) {
                             key,
                             codec.encode(events.get(i)),
                             command.timestamp(),
-                            eventId(at.topic(), at.partition(), at.offset(), i)));
+                            eventId(at.topic(), at.partition(), at.offset(), i)
+                                    .add(EventIds.SOURCE_CHECKSUM_HEADER, checksum)));
         }
         return records;
     }

@@ -1,6 +1,7 @@
 package io.cyxcloud.placement.streams;
 
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.value.CommandId;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +16,11 @@ final class Outcomes<R> {
     /** A command's sender asks within milliseconds. */
     static final int COUNT_MAX = 10_000;
 
+    private static final int UNDECODED = 0;
+
     private final AvroCodec<R> codec;
     private final long[] offsets = new long[COUNT_MAX];
+    private final int[] commandHashes = new int[COUNT_MAX];
     private final byte[][] replies = new byte[COUNT_MAX][];
 
     Outcomes(AvroCodec<R> codec) {
@@ -24,7 +28,9 @@ final class Outcomes<R> {
         Arrays.fill(offsets, -1);
     }
 
-    synchronized void put(long offset, R reply) {
+    /** Stores a reply; {@code command} is null for a record that could not be decoded. */
+    synchronized void put(long offset, @Nullable CommandId command, R reply) {
+        commandHashes[slot(offset)] = command == null ? UNDECODED : hash(command);
         replies[slot(offset)] = codec.encode(reply);
         offsets[slot(offset)] = offset;
     }
@@ -34,6 +40,21 @@ final class Outcomes<R> {
         return offset >= 0 && offsets[slot(offset)] == offset
                 ? codec.decode(replies[slot(offset)])
                 : null;
+    }
+
+    /** Returns null as well if another command had this offset, before the log lost its tail. */
+    synchronized @Nullable R find(long offset, CommandId command) {
+        R reply = find(offset);
+        if (reply == null) {
+            return null;
+        }
+        int stored = commandHashes[slot(offset)];
+        return stored == UNDECODED || stored == hash(command) ? reply : null;
+    }
+
+    /** Odd, and so never {@link #UNDECODED}. */
+    private static int hash(CommandId command) {
+        return command.value().hashCode() << 1 | 1;
     }
 
     private static int slot(long offset) {

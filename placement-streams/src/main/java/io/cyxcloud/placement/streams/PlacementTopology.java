@@ -2,6 +2,7 @@ package io.cyxcloud.placement.streams;
 
 import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.log.InputTimestamps;
+import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import java.util.Map;
@@ -54,25 +55,55 @@ public final class PlacementTopology {
 
     private PlacementTopology() {}
 
+    /** Builds the topology for a test driver, which has no consumer to move. */
     public static Topology build(ServedPartitions served, FoldLimits limits) {
+        return build(served, limits, SourceSeek.UNSUPPORTED);
+    }
+
+    /** Builds the topology; each task continues at the record that its store applied last. */
+    public static Topology build(ServedPartitions served, FoldLimits limits, SourceSeek seek) {
         Topology topology = new Topology();
         source(topology, "bucket-commands", Topics.BUCKET_COMMANDS);
         process(
                 topology,
                 "bucket-processor",
-                () -> new BucketProcessor(served, limits.told()),
+                () ->
+                        new GuardedProcessor(
+                                new BucketProcessor(served, limits.told()),
+                                MetadataTable.BUCKETS,
+                                BUCKET_STORE,
+                                served,
+                                seek),
                 store(BUCKET_STORE),
                 "bucket-commands");
-        sink(topology, "bucket-events", Topics.BUCKET_EVENTS, "bucket-processor");
+        eventSink(
+                topology,
+                "bucket-events",
+                Topics.BUCKET_EVENTS,
+                "bucket-processor",
+                BUCKET_STORE,
+                served);
 
         source(topology, "object-commands", Topics.OBJECT_COMMANDS);
         process(
                 topology,
                 "object-processor",
-                () -> new ObjectProcessor(served, limits),
+                () ->
+                        new GuardedProcessor(
+                                new ObjectProcessor(served, limits),
+                                MetadataTable.OBJECTS,
+                                OBJECT_STORE,
+                                served,
+                                seek),
                 new CoalescingStore.Builder(store(OBJECT_STORE)),
                 "object-commands");
-        sink(topology, OBJECT_EVENT_SINK, Topics.OBJECT_EVENTS, "object-processor");
+        eventSink(
+                topology,
+                OBJECT_EVENT_SINK,
+                Topics.OBJECT_EVENTS,
+                "object-processor",
+                OBJECT_STORE,
+                served);
         sink(topology, NOTIFICATION_SINK, Topics.NOTIFICATIONS, "object-processor");
         sink(topology, STREAM_EVENT_SINK, Topics.STREAM_EVENTS, "object-processor");
 
@@ -84,7 +115,13 @@ public final class PlacementTopology {
         process(
                 topology,
                 "chunk-processor",
-                () -> new ChunkProcessor(served, limits),
+                () ->
+                        new GuardedProcessor(
+                                new ChunkProcessor(served, limits),
+                                MetadataTable.CHUNKS,
+                                CHUNK_STORE,
+                                served,
+                                seek),
                 new CoalescingStore.Builder(store(CHUNK_STORE)),
                 "placements",
                 "shard-events",
@@ -111,10 +148,22 @@ public final class PlacementTopology {
         process(
                 topology,
                 "identity-processor",
-                () -> new IdentityProcessor(served, limits.told()),
+                () ->
+                        new GuardedProcessor(
+                                new IdentityProcessor(served, limits.told()),
+                                MetadataTable.IDENTITY,
+                                IDENTITY_STORE,
+                                served,
+                                seek),
                 store(IDENTITY_STORE),
                 "identity-commands");
-        sink(topology, "identity-events", Topics.IDENTITY_EVENTS, "identity-processor");
+        eventSink(
+                topology,
+                "identity-events",
+                Topics.IDENTITY_EVENTS,
+                "identity-processor",
+                IDENTITY_STORE,
+                served);
         return topology;
     }
 
@@ -145,6 +194,19 @@ public final class PlacementTopology {
                         Stores.persistentKeyValueStore(name), Serdes.Bytes(), Serdes.ByteArray())
                 .withCachingDisabled()
                 .withLoggingEnabled(Map.of());
+    }
+
+    private static void eventSink(
+            Topology topology,
+            String name,
+            Topic<?> topic,
+            String parent,
+            String store,
+            ServedPartitions served) {
+        topology.addProcessor(
+                name, () -> new EmissionRecorder(topic, store, served.evidence()), parent);
+        topology.connectProcessorAndStateStores(name, store);
+        sink(topology, name + "-out", topic, name);
     }
 
     private static void sink(Topology topology, String name, Topic<?> topic, String parent) {

@@ -31,6 +31,12 @@ public final class ServedPartitions {
     private final Map<Integer, ObjectView> objects = new ConcurrentHashMap<>();
     private final Map<Integer, ChunkView> chunks = new ConcurrentHashMap<>();
     private final Map<Integer, IdentityView> identities = new ConcurrentHashMap<>();
+    private final LogEvidence evidence = new LogEvidence();
+
+    /** Returns the evidence that the tasks have collected about the log. */
+    public LogEvidence evidence() {
+        return evidence;
+    }
 
     /** Throws {@link NotServedException} when it is not here. */
     public BucketView bucket(int partition) {

@@ -22,6 +22,8 @@ import org.apache.kafka.common.utils.Bytes;
  *
  * <pre>
  * 0x00 source                                     position: offset applied of source topic no.
+ * 0x00 0x40+source                                offset and checksum of the last record applied
+ * 0x00 0x7e                                       offset of the last command that had events
  * 0x00 0x7f                                       offset up to which the events of a store that
  *                                                 was lost are in the log
  * 'A'                                             how the last operators' orders were answered
@@ -31,6 +33,8 @@ import org.apache.kafka.common.utils.Bytes;
  * 'K'                                             log time's distance from the brokers' clock
  * 'L'  bucket(16)                                 the bucket's lifecycle
  * 'N'  bucket(16)                                 whom the bucket notifies
+ * 'R'  partition(4)                               checksum of the references sent to, or received
+ *                                                 from, that partition
  * 'S'  bucket(16)                                 how much is stored in the bucket
  * 'T'  partition(4)                               latest history trim of an object partition
  * 'W'                                             a scan for trimmed streams is pending; no value
@@ -84,6 +88,9 @@ final class StoreKeys {
     /** No source topic has this number. */
     private static final int TOLD = 0x7f;
 
+    private static final int LAST_EMITTED = 0x7e;
+    private static final int FIRST_ANCHOR = 0x40;
+
     private static final int UUID_BYTES = 16;
     private static final int SEQUENCE_BYTES = 8;
 
@@ -96,6 +103,23 @@ final class StoreKeys {
     /** Up to which command a new store's events are in the log from before. */
     static Bytes told() {
         return position(TOLD);
+    }
+
+    static Bytes anchor(int source) {
+        return position(FIRST_ANCHOR + source);
+    }
+
+    static Bytes lastEmitted() {
+        return position(LAST_EMITTED);
+    }
+
+    /** Whether the row describes the topics that a running task reads and writes, not metadata. */
+    static boolean isOfTask(Bytes key) {
+        return isPosition(key) && key.get()[1] >= FIRST_ANCHOR;
+    }
+
+    static Bytes referenceChecksum(int otherPartition) {
+        return new Builder('R').number(otherPartition, 4).key();
     }
 
     static boolean isPosition(Bytes key) {

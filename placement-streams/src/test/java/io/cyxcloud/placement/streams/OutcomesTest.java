@@ -20,7 +20,7 @@ class OutcomesTest {
     void theLastRepliesAreKeptAndNoneIsTakenForAnothers() {
         assertThat(outcomes.find(0)).isNull();
         for (long offset = 0; offset <= Outcomes.COUNT_MAX; offset++) {
-            outcomes.put(offset, reply(offset));
+            outcomes.put(offset, null, reply(offset));
         }
 
         assertThat(outcomes.find(1)).isEqualTo(reply(1));

@@ -2,7 +2,14 @@ package io.cyxcloud.placement.streams;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.events.bucket.BucketRules;
+import io.cyxcloud.events.bucket.BucketVersioning;
 import io.cyxcloud.events.codec.AvroCodec;
+import io.cyxcloud.events.notification.BucketNotifications;
+import io.cyxcloud.events.notification.EventType;
+import io.cyxcloud.events.notification.NotificationRule;
+import io.cyxcloud.events.notification.ObjectNotification;
+import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.topic.RecordKeys;
@@ -33,6 +40,11 @@ class ToldBeforeTest {
                 @Override
                 public long source(Topic<?> events, int partition) {
                     return 1;
+                }
+
+                @Override
+                public Origin origin(Topic<?> events, int partition) {
+                    return new Origin(2, Long.MAX_VALUE);
                 }
             };
 
@@ -71,6 +83,39 @@ class ToldBeforeTest {
                                 event.headers().lastHeader(OutKey.EVENT_ID_HEADER).value(),
                                 StandardCharsets.UTF_8))
                 .containsExactly("cyx.object-commands/0/2/0", "cyx.object-commands/0/3/0");
+    }
+
+    @Test
+    void aRebuildRepeatsNoNotification() {
+        var rule =
+                new NotificationRule(
+                        "r", "arn:aws:sns:::t", List.of(EventType.OBJECT_CREATED), null, null);
+        topology.pipe(
+                Topics.OBJECT_COMMANDS,
+                KEY,
+                new ApplyBucketRules(
+                        Given.command(9),
+                        Given.BUCKET,
+                        new BucketRules(1, BucketVersioning.ENABLED, false, null),
+                        null,
+                        new BucketNotifications("b", "o", List.of(rule))));
+        for (int offset = 1; offset <= 3; offset++) {
+            topology.pipe(
+                    Topics.OBJECT_COMMANDS,
+                    KEY,
+                    new CommitObject(
+                            Given.command(offset),
+                            Given.BUCKET,
+                            "key" + offset,
+                            Given.version(offset, 1),
+                            new Always()));
+        }
+
+        assertThat(topology.read(Topics.OBJECT_EVENTS)).hasSize(2);
+        assertThat(topology.read(Topics.NOTIFICATIONS))
+                .extracting(ObjectNotification::key)
+                .containsExactly("key3");
+        assertThat(new LastTold.Origin(2, 1_000).covers(1, 1_001)).as("a reused offset").isFalse();
     }
 
     @Test

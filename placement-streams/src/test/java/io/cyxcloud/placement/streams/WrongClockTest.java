@@ -96,7 +96,9 @@ class WrongClockTest {
         put(T0 + HOUR, T0 + YEAR + HOUR);
         List<StreamEvent> events =
                 task.take(PlacementTopology.STREAM_EVENT_SINK, Topics.STREAM_EVENTS);
-        assertThat(events).contains(new ObjectsFolded(0, 1, T0 + HOUR + 1));
+        assertThat(events)
+                .usingRecursiveFieldByFieldElementComparatorIgnoringFields("offset", "checksum")
+                .contains(new ObjectsFolded(0, 1, T0 + HOUR + 1));
         assertThat(events)
                 .filteredOn(StreamReleased.class::isInstance)
                 .extracting(event -> ((StreamReleased) event).atMs())
@@ -170,6 +172,7 @@ class WrongClockTest {
         assertThat(task.take(PlacementTopology.STREAM_EVENT_SINK, Topics.STREAM_EVENTS)).isEmpty();
         note(T0 + 500);
         assertThat(task.take(PlacementTopology.STREAM_EVENT_SINK, Topics.STREAM_EVENTS))
+                .usingRecursiveFieldByFieldElementComparatorIgnoringFields("offset", "checksum")
                 .containsExactly(new ObjectsFolded(0, 1, T0 + 500));
     }
 

@@ -2,6 +2,7 @@ package io.cyxcloud.s3.identity;
 
 import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.log.EventTail;
+import io.cyxcloud.events.log.IntegrityView;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.s3.core.AccessKeys;
@@ -26,23 +27,29 @@ public final class IdentityFollower implements AutoCloseable {
     private final UserCredentials credentials;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread;
+    private final IntegrityView integrity;
     private @Nullable EventTail<IdentityEvent> tail; // guarded by this
 
     /** Begins to read. */
     public IdentityFollower(KafkaAccess kafka, UserCredentials credentials) {
         this.kafka = kafka;
         this.credentials = credentials;
+        this.integrity =
+                new IntegrityView(
+                        kafka,
+                        state -> {
+                            if (state.finding() == null) {
+                                restart();
+                            }
+                        });
         this.thread = Thread.ofPlatform().daemon().name("identity-events").start(this::follow);
     }
 
     @Override
     public void close() {
-        synchronized (this) {
-            closed.countDown();
-            if (tail != null) {
-                tail.close();
-            }
-        }
+        closed.countDown();
+        restart();
+        integrity.close();
         try {
             thread.join(STOP_MAX);
         } catch (InterruptedException e) {
@@ -50,10 +57,19 @@ public final class IdentityFollower implements AutoCloseable {
         }
     }
 
+    /** Ends the current read. A reconciliation replaces the topic, so all of it is read again. */
+    private synchronized void restart() {
+        if (tail != null) {
+            tail.close();
+        }
+    }
+
     private void follow() {
         while (!isClosed()) {
             try {
-                read();
+                if (!integrity.state().reconciling()) { // the topic is being replaced
+                    read();
+                }
             } catch (RuntimeException e) {
                 if (!isClosed()) {
                     LOG.error("users cannot be read, only the root key is taken: {}", e, e);

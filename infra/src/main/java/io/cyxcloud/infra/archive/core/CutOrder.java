@@ -32,13 +32,14 @@ public final class CutOrder {
     }
 
     /**
-     * Returns the topics that are kept forever, except two. The importing software has the schemas.
-     * The quarantine refers to offsets that an import changes, so it is rebuilt afterwards.
+     * Returns the topics that are kept forever, except three. The importing software has the
+     * schemas. Quarantine and integrity events describe the brokers of the exported cluster.
      */
     public static List<Topic<?>> topics() {
         return Topics.ALL.stream()
                 .filter(topic -> topic.kept() == Kept.FOREVER && !topic.equals(Topics.SCHEMAS))
                 .filter(topic -> !topic.equals(Topics.QUARANTINE))
+                .filter(topic -> !topic.equals(Topics.LOG_INTEGRITY))
                 .toList();
     }
 

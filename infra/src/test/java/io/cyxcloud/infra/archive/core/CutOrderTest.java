@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class CutOrderTest {
     @Test
-    void everyTopicThatIsKeptForEverIsExportedOnceExceptSchemasAndQuarantine() {
+    void everyTopicThatIsKeptForEverIsExportedOnceExceptThoseThatDescribeTheBrokers() {
         assertThat(CutOrder.groups().stream().flatMap(List::stream).toList())
                 .doesNotHaveDuplicates()
                 .hasSameElementsAs(
@@ -17,6 +17,7 @@ class CutOrderTest {
                                 .filter(topic -> topic.kept() == Topic.Kept.FOREVER)
                                 .filter(topic -> !topic.equals(Topics.SCHEMAS))
                                 .filter(topic -> !topic.equals(Topics.QUARANTINE))
+                                .filter(topic -> !topic.equals(Topics.LOG_INTEGRITY))
                                 .toList());
     }
 

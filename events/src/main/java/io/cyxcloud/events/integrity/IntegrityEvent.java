@@ -1,0 +1,23 @@
+package io.cyxcloud.events.integrity;
+
+/**
+ * Events of {@code cyx.log-integrity}. A <em>generation</em> is one derivation of all metadata from
+ * the source topics: a new cluster has generation 0, and each reconciliation starts a higher one.
+ * Times are Unix ms and only informative.
+ */
+public sealed interface IntegrityEvent {
+    long generation();
+
+    /**
+     * Derived records or state of this generation do not match the log.
+     *
+     * @param finding the evidence, in one line
+     */
+    record LogDiverged(long generation, String finding, long atMs) implements IntegrityEvent {}
+
+    /** Metadata instances must stop folding: derived topics and changelogs will be deleted. */
+    record ReconcileStarted(long generation, long atMs) implements IntegrityEvent {}
+
+    /** Derived topics are empty: metadata instances discard their stores and fold the log again. */
+    record ReconcileFinished(long generation, long atMs) implements IntegrityEvent {}
+}

@@ -1,0 +1,63 @@
+package io.cyxcloud.events.integrity;
+
+import io.cyxcloud.events.integrity.IntegrityEvent.LogDiverged;
+import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileFinished;
+import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileStarted;
+import io.cyxcloud.events.query.Alert;
+import io.cyxcloud.events.query.AlertKind;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The fold of {@link IntegrityEvent}s. Immutable.
+ *
+ * @param generation the newest generation that was started
+ * @param reconciling whether its reconciliation is in progress or was interrupted
+ * @param finding the first evidence that this generation diverged from the log; null if none
+ */
+public record IntegrityState(long generation, boolean reconciling, @Nullable String finding) {
+    public static final IntegrityState INITIAL = new IntegrityState(0, false, null);
+
+    /** Events of a superseded generation have no effect. */
+    public IntegrityState apply(IntegrityEvent event) {
+        boolean current = event.generation() == generation;
+        return switch (event) {
+            case LogDiverged diverged ->
+                    current && isIntact()
+                            ? new IntegrityState(generation, false, diverged.finding())
+                            : this;
+            case ReconcileStarted started ->
+                    started.generation() > generation
+                            ? new IntegrityState(started.generation(), true, null)
+                            : this;
+            case ReconcileFinished _ ->
+                    current && reconciling ? new IntegrityState(generation, false, null) : this;
+        };
+    }
+
+    /** Whether derived records and state can be trusted to match the log. */
+    public boolean isIntact() {
+        return !reconciling && finding == null;
+    }
+
+    /** Returns the alert for operators; empty if the log is intact. */
+    public Optional<Alert> alert() {
+        if (reconciling) {
+            return Optional.of(
+                    new Alert(
+                            AlertKind.LOG_DIVERGED,
+                            true,
+                            "metadata is paused for 'cyxcloud log reconcile'. If that command was"
+                                    + " interrupted, run it again"));
+        }
+        return Optional.ofNullable(finding)
+                .map(evidence ->
+                        new Alert(
+                                AlertKind.LOG_DIVERGED,
+                                true,
+                                "the event log lost records ("
+                                        + evidence
+                                        + "). Shard deletion has"
+                                        + " stopped and writes may fail. Run 'cyxcloud log reconcile'"));
+    }
+}

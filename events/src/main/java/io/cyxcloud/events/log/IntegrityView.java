@@ -1,0 +1,80 @@
+package io.cyxcloud.events.log;
+
+import io.cyxcloud.events.integrity.IntegrityEvent;
+import io.cyxcloud.events.integrity.IntegrityState;
+import io.cyxcloud.events.topic.Topics;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/** Follows {@code cyx.log-integrity} on a thread of its own. Thread-safe. */
+public final class IntegrityView implements AutoCloseable {
+    private static final Duration STOP_MAX = Duration.ofSeconds(5);
+
+    private final EventTail<IntegrityEvent> tail;
+    private final Thread thread;
+    private volatile IntegrityState state;
+
+    /**
+     * Reads the current state, then follows the topic.
+     *
+     * @param listener receives each later change, on the view's thread; must not block
+     * @throws org.apache.kafka.common.KafkaException if no broker responds
+     */
+    public IntegrityView(KafkaAccess kafka, Consumer<IntegrityState> listener) {
+        tail = new EventTail<>(kafka, Topics.LOG_INTEGRITY, EventTail.From.BEGINNING);
+        try {
+            state = drain(tail);
+        } catch (RuntimeException e) {
+            tail.closeIdle();
+            throw e;
+        }
+        thread =
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("log-integrity")
+                        .start(() -> tail.run((_, _, event) -> apply(event, listener)));
+    }
+
+    /**
+     * Reads the current state once. Blocking.
+     *
+     * @throws org.apache.kafka.common.KafkaException if no broker responds
+     */
+    public static IntegrityState read(KafkaAccess kafka) {
+        var tail = new EventTail<>(kafka, Topics.LOG_INTEGRITY, EventTail.From.BEGINNING);
+        try {
+            return drain(tail);
+        } finally {
+            tail.closeIdle();
+        }
+    }
+
+    public IntegrityState state() {
+        return state;
+    }
+
+    @Override
+    public void close() {
+        tail.close();
+        try {
+            thread.join(STOP_MAX);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static IntegrityState drain(EventTail<IntegrityEvent> tail) {
+        IntegrityState[] folded = {IntegrityState.INITIAL};
+        tail.drain((_, _, event) -> folded[0] = folded[0].apply(event));
+        return folded[0];
+    }
+
+    private void apply(IntegrityEvent event, Consumer<IntegrityState> listener) {
+        IntegrityState before = state;
+        IntegrityState after = before.apply(event);
+        state = after;
+        if (!after.equals(before)) {
+            listener.accept(after);
+        }
+    }
+}

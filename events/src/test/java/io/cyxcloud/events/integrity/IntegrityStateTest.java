@@ -1,0 +1,55 @@
+package io.cyxcloud.events.integrity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.integrity.IntegrityEvent.LogDiverged;
+import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileFinished;
+import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileStarted;
+import org.junit.jupiter.api.Test;
+
+class IntegrityStateTest {
+    private static IntegrityState fold(IntegrityEvent... events) {
+        IntegrityState state = IntegrityState.INITIAL;
+        for (IntegrityEvent event : events) {
+            state = state.apply(event);
+        }
+        return state;
+    }
+
+    @Test
+    void theFirstFindingRaisesAnAlertThatNamesTheCommand() {
+        assertThat(fold().alert()).isEmpty();
+        assertThat(
+                        fold(new LogDiverged(0, "first", 1), new LogDiverged(0, "second", 2))
+                                .alert()
+                                .orElseThrow()
+                                .message())
+                .contains("first", "cyxcloud log reconcile")
+                .doesNotContain("second");
+    }
+
+    @Test
+    void lateFindingsOfTheOldGenerationHaveNoEffect() {
+        assertThat(
+                        fold(
+                                new LogDiverged(0, "lost", 1),
+                                new ReconcileStarted(1, 2),
+                                new LogDiverged(0, "during", 3),
+                                new ReconcileFinished(1, 4),
+                                new LogDiverged(0, "after", 5)))
+                .isEqualTo(new IntegrityState(1, false, null));
+    }
+
+    @Test
+    void onlyTheNewestReconciliationCanFinish() {
+        IntegrityState overtaken =
+                fold(
+                        new ReconcileStarted(1, 1),
+                        new ReconcileStarted(2, 2),
+                        new ReconcileFinished(1, 3));
+
+        assertThat(overtaken.reconciling()).isTrue();
+        assertThat(overtaken.alert().orElseThrow().message()).contains("run it again");
+        assertThat(overtaken.apply(new ReconcileFinished(2, 4)).isIntact()).isTrue();
+    }
+}

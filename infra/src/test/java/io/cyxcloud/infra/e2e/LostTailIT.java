@@ -1,0 +1,271 @@
+package io.cyxcloud.infra.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileStarted;
+import io.cyxcloud.events.log.EventLog;
+import io.cyxcloud.events.log.EventTail;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.topic.RecordKeys;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.infra.process.FolderTree;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+
+/**
+ * The broker loses the end of some partitions. The cluster must delete no live data, raise an
+ * alert, and recover with {@code cyxcloud log reconcile} (G4). The cases share one cluster.
+ */
+@Tag("faults")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SuppressWarnings("NullAway.Init") // start() sets the fields
+class LostTailIT {
+    private static final String BUCKET = "tail";
+    private static final int OBJECTS = 10;
+    private static final int OLD_BYTES = 100_000;
+    private static final int NEW_BYTES = 110_000;
+
+    /** Longer than any lost tail: shards that were deleted before a loss cannot come back. */
+    private static final Duration HORIZON = Duration.ofSeconds(20);
+
+    private static final String OBJECT_CHANGELOG = "cyx-placement-objects-changelog";
+
+    private Path data;
+    private Path report;
+    private BrokerLogFiles files;
+    private TestCluster cluster;
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws Exception {
+        data = directory.resolve("data");
+        report = directory.resolve("lost.jsonl");
+        files = new BrokerLogFiles(data);
+        startCluster();
+        try (Objects objects = objects()) {
+            objects.createBucket();
+            putAll(objects, OLD_BYTES);
+        }
+    }
+
+    @AfterAll
+    void stop() throws Exception {
+        cluster.close();
+    }
+
+    @Test
+    @Order(1)
+    void oldVersionsSurviveWhenTheObjectPartitionsLoseTheirOverwrites() throws Exception {
+        assertThat(run(0, "log", "reconcile")).contains("No loss was detected");
+        awaitCommitted(OBJECTS);
+        var before = files.sizes("cyx.object-commands", "cyx.object-events", OBJECT_CHANGELOG);
+        try (Objects objects = objects()) {
+            putAll(objects, NEW_BYTES);
+        }
+        cluster.close();
+        long overwrittenMs = System.currentTimeMillis();
+        FolderTree.delete(data.resolve("state")); // as after kill -9
+        files.truncate(before);
+        startCluster();
+
+        awaitAlert();
+        await("the history window to pass in the log")
+                .until(() -> lastTimestampMs() > overwrittenMs + HORIZON.toMillis() + 5_000);
+        assertAllHave(OLD_BYTES);
+        assertThat(run(1, "log", "export", "--to", data.resolve("export").toString()))
+                .contains("cyxcloud log reconcile");
+        assertThat(run(1, "log", "reconcile")).as("without a terminal").contains("--yes");
+
+        reconcile();
+        assertAllHave(OLD_BYTES);
+    }
+
+    @Test
+    @Order(2)
+    void commandsLostUnderARunningClusterAreListedAndUndone() throws Exception {
+        Map<Path, Long> before = files.sizes("cyx.object-commands", "cyx.identity-commands");
+        run(0, "user", "create", "alice");
+        JsonNode key =
+                new ObjectMapper().readTree(run(0, "user", "key", "create", "alice", "--json"));
+        try (Objects objects = objects();
+                Objects alice = objectsOf(key)) {
+            await("the new key")
+                    .untilAsserted(
+                            () -> assertThatCode(alice::createBucket).doesNotThrowAnyException());
+            putAll(objects, NEW_BYTES);
+            awaitCommitted(2 * OBJECTS);
+            cluster.roles().stop("broker");
+            files.truncate(before);
+            cluster.roles().start("broker");
+
+            awaitAlert();
+            await("reads from the stores that are ahead of the log")
+                    .ignoreExceptions()
+                    .untilAsserted(() -> assertAllHave(NEW_BYTES));
+
+            assertThat(reconcile()).contains("12 lost changes");
+            assertThat(Files.readAllLines(report))
+                    .hasSize(OBJECTS + 2)
+                    .anyMatch(line -> line.contains("ObjectCommitted") && line.contains("key-7"))
+                    .anyMatch(line -> line.contains("AccessKeyCreated"));
+            assertAllHave(OLD_BYTES);
+            await("the gateway to reject the lost key")
+                    .untilAsserted(() ->
+                            assertThat(Objects.refusal(alice::keys).awsErrorDetails().errorCode())
+                                    .isEqualTo("InvalidAccessKeyId"));
+        }
+    }
+
+    @Test
+    @Order(3)
+    void aChangelogWithoutItsLastCommitMarkerDoesNotBlockStartup() throws Exception {
+        try (Objects objects = objects()) {
+            putAll(objects, NEW_BYTES);
+        }
+        cluster.close();
+        FolderTree.delete(data.resolve("state"));
+        files.truncateLastBatch(OBJECT_CHANGELOG);
+        startCluster();
+
+        assertThat(awaitAlert()).contains("lost the end of the transaction");
+        assertAllHave(NEW_BYTES);
+    }
+
+    @Test
+    @Order(4)
+    void anInterruptedReconciliationIsFinishedAtStartupAndDeletionResumes() throws Exception {
+        try (EventLog log = new EventLog(kafka(), "test", EventLog.Limits.PROMPT)) {
+            log.append(Topics.LOG_INTEGRITY, RecordKeys.ofText("test"), new ReconcileStarted(3, 0))
+                    .get();
+        }
+        cluster.close();
+        startCluster();
+
+        awaitHealthy();
+        Garbage garbage = new Garbage(kafka());
+        await("old and lost versions to be deleted").until(garbage::isCollected);
+        garbage.assertNothingLiveWasDeleted();
+        assertAllHave(NEW_BYTES);
+        assertThat(new AuditCommand(data).differences("--deep")).isEmpty();
+        run(0, "log", "export", "--to", data.resolve("export").toString());
+    }
+
+    private void startCluster() throws Exception {
+        cluster =
+                TestCluster.start(
+                        data,
+                        "placement.horizon=" + HORIZON.toSeconds() + "s",
+                        "ingest.lease=30s",
+                        "placement.unplacedKept=40s");
+    }
+
+    private String reconcile() {
+        String output = run(0, "log", "reconcile", "--yes", "--report", report.toString());
+        awaitHealthy();
+        return output;
+    }
+
+    private String awaitAlert() {
+        return await("the alert")
+                .until(this::status, status -> status.contains("cyxcloud log reconcile"));
+    }
+
+    private void awaitHealthy() {
+        await("a healthy cluster").until(this::status, status -> status.contains("HEALTHY"));
+    }
+
+    private void awaitCommitted(int count) {
+        await("object events").until(() -> timestamps(Topics.OBJECT_EVENTS).size() >= count);
+    }
+
+    private long lastTimestampMs() {
+        return timestamps(Topics.OBJECT_COMMANDS).stream().max(Long::compare).orElseThrow();
+    }
+
+    private List<Long> timestamps(Topic<?> topic) {
+        List<Long> timestamps = new ArrayList<>();
+        EventTail<?> tail = new EventTail<>(kafka(), topic, EventTail.From.BEGINNING);
+        try {
+            tail.drain((_, timestampMs, _) -> timestamps.add(timestampMs));
+        } finally {
+            tail.closeIdle();
+        }
+        return timestamps;
+    }
+
+    private static void putAll(Objects objects, int sizeBytes) {
+        for (int i = 0; i < OBJECTS; i++) {
+            objects.put("key-" + i, sizeBytes);
+        }
+    }
+
+    private void assertAllHave(int sizeBytes) {
+        try (Objects objects = objects()) {
+            assertThat(objects.keys()).hasSize(OBJECTS);
+            for (String key : objects.keys()) {
+                assertThat(objects.get(key))
+                        .as(key)
+                        .hasSize(sizeBytes)
+                        .isEqualTo(Objects.content(key, sizeBytes));
+            }
+        }
+    }
+
+    private Objects objects() {
+        return new Objects(cluster, BUCKET);
+    }
+
+    private Objects objectsOf(JsonNode key) {
+        var pair =
+                AwsBasicCredentials.create(
+                        key.required("accessKey").asText(), key.required("secret").asText());
+        return new Objects(cluster.endpoint(), StaticCredentialsProvider.create(pair), "alice", 1);
+    }
+
+    private KafkaAccess kafka() {
+        return KafkaAccess.of(cluster.roles().ports().bootstrapServers());
+    }
+
+    private String status() {
+        StringWriter output = new StringWriter();
+        var _ = Commands.run(output, "status", "--data", data.toString());
+        return output.toString();
+    }
+
+    private String run(int exitCode, String... arguments) {
+        return Commands.said(
+                exitCode,
+                Stream.concat(Stream.of(arguments), Stream.of("--data", data.toString()))
+                        .toArray(String[]::new));
+    }
+
+    private static ConditionFactory await(String condition) {
+        return Awaitility.await(condition)
+                .atMost(Duration.ofSeconds(90))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofSeconds(1));
+    }
+}
