@@ -3,6 +3,9 @@ package io.cyxcloud.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
+import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.ingest.InlineBodies;
 import io.cyxcloud.ingest.seal.FileKeyProvider;
 import io.cyxcloud.s3.core.Credential;
@@ -21,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -36,7 +40,7 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
-/** The actions that as-of reads, ACL headers and CreateBucket's headers require, over HTTP. */
+/** The actions that as-of reads and request headers require, and ListBuckets' limit, over HTTP. */
 class RequiredActionsIT {
     private static final String BUCKET = "of-alice";
     private static final String BOB = "b".repeat(64);
@@ -53,6 +57,7 @@ class RequiredActionsIT {
 
     @TempDir private Path folder;
     private final Map<String, Credential> keys = new ConcurrentHashMap<>();
+    private final MemoryMetadata metadata = new MemoryMetadata();
     private final HttpClient anonymous = HttpClient.newHttpClient();
     private S3Gateway gateway;
     private S3Client alice;
@@ -75,7 +80,7 @@ class RequiredActionsIT {
                                 return new Owner(ownerId, ownerId);
                             }
                         },
-                        new MemoryMetadata(),
+                        metadata,
                         streams,
                         streams,
                         new InlineBodies(FileKeyProvider.open(folder.resolve("kek"))));
@@ -152,6 +157,44 @@ class RequiredActionsIT {
         keys.computeIfPresent(
                 "bob", (_, key) -> key.with(both.within(document("", allow("s3:*")), "id")));
         denied(() -> readAsOf(bob));
+    }
+
+    @Test
+    void aTimeIsRejectedWhereItHasNoEffect() throws Exception {
+        failsWith(
+                "NotImplemented",
+                () ->
+                        alice.copyObject(b ->
+                                b.sourceBucket(BUCKET)
+                                        .sourceKey("k")
+                                        .destinationBucket(BUCKET)
+                                        .destinationKey("copy")
+                                        .overrideConfiguration(RequiredActionsIT::asOf)));
+        failsWith(
+                "NotImplemented",
+                () ->
+                        alice.putObjectAcl(b ->
+                                b.bucket(BUCKET)
+                                        .key("k")
+                                        .acl("public-read")
+                                        .overrideConfiguration(RequiredActionsIT::asOf)));
+        failsWith(
+                "NotImplemented",
+                () ->
+                        alice.deleteObject(b ->
+                                b.bucket(BUCKET)
+                                        .key("k")
+                                        .overrideConfiguration(RequiredActionsIT::asOf)));
+        assertThat(status("GET ?versions&asOf=1")).isEqualTo(501);
+        alice.headBucket(b -> b.bucket(BUCKET).overrideConfiguration(RequiredActionsIT::asOf));
+    }
+
+    @Test
+    void headersInTheQueryNeedTheSameActions() throws Exception {
+        policy(allow("s3:Get*", "s3:PutObject"));
+        assertThat(status("PUT /n")).isEqualTo(200);
+        assertThat(status("PUT /n?x-amz-acl=public-read")).isEqualTo(403);
+        assertThat(status("GET /k?x-cyx-as-of=1")).isEqualTo(403);
     }
 
     @Test
@@ -274,6 +317,17 @@ class RequiredActionsIT {
                                 .sourceKey("k")
                                 .destinationBucket(BUCKET)
                                 .destinationKey("n")));
+    }
+
+    @Test
+    void anUnpagedBucketListFailsRatherThanTruncates() {
+        for (int i = 0; i <= 200_000; i++) {
+            UUID id = new UUID(0, i);
+            metadata.execute(
+                    new CreateBucket(new CommandId(id), "b" + i, new BucketId(id), BOB, "", 0));
+        }
+        failsWith("InvalidRequest", bob::listBuckets);
+        assertThat(bob.listBuckets(b -> b.maxBuckets(2)).continuationToken()).isNotNull();
     }
 
     private S3Client user(String name, String ownerId) {

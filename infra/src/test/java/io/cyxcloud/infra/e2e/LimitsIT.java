@@ -63,7 +63,7 @@ class LimitsIT {
             new AsOfTagsScenario(alice, http, cluster.endpoint(), "z-plain").run(false);
             new AsOfTagsScenario(alice, http, cluster.endpoint(), "z-versioned").run(true);
             usageCoversEveryDay(new Statements(kafka));
-            createBuckets(kafka, root);
+            createBuckets(kafka, root, RootCredentials.OWNER_ID, NAMES);
             listingsAreComplete(root);
             assertThat(names(alice.listBuckets().join())).containsExactly("z-plain", "z-versioned");
             assertThat(command("ls").lines().count()).isEqualTo(BUCKET_COUNT);
@@ -71,6 +71,11 @@ class LimitsIT {
             console.signIn(http);
             consolePages(console, http, root);
             bucketLimitHoldsUnderConcurrency(alice);
+            createBuckets(
+                    kafka,
+                    root,
+                    alice.listBuckets().join().owner().id(),
+                    NAMES.stream().limit(10_500).map(name -> "y-" + name).toList());
             quotaCountsBucketsBeyondTheFirstPage(alice);
         }
     }
@@ -89,9 +94,10 @@ class LimitsIT {
     }
 
     /** Appends the commands directly: as S3 requests they would take minutes. */
-    private static void createBuckets(KafkaAccess kafka, S3AsyncClient root) {
+    private static void createBuckets(
+            KafkaAccess kafka, S3AsyncClient root, String owner, List<String> names) {
         try (EventLog log = new EventLog(kafka, "limits", EventLog.Limits.PATIENT)) {
-            NAMES.stream()
+            names.stream()
                     .map(name ->
                             log.append(
                                     Topics.BUCKET_COMMANDS,
@@ -100,7 +106,7 @@ class LimitsIT {
                                             new CommandId(UUID.randomUUID()),
                                             name,
                                             new BucketId(UUID.randomUUID()),
-                                            RootCredentials.OWNER_ID,
+                                            owner,
                                             "",
                                             System.currentTimeMillis())))
                     .toList()
@@ -109,7 +115,7 @@ class LimitsIT {
         Awaitility.await()
                 .atMost(WAIT_MAX)
                 .ignoreExceptions()
-                .until(() -> root.headBucket(b -> b.bucket(NAMES.getLast())).join() != null);
+                .until(() -> root.headBucket(b -> b.bucket(names.getLast())).join() != null);
     }
 
     private static void listingsAreComplete(S3AsyncClient root) {
@@ -191,7 +197,7 @@ class LimitsIT {
                 .isEqualTo("TooManyBuckets");
     }
 
-    /** Her other buckets, which sort after all 100,000, hold 12 objects. */
+    /** Her 12 objects are in buckets that sort after 10,500 empty ones of her own. */
     private void quotaCountsBucketsBeyondTheFirstPage(S3AsyncClient alice) {
         assertThat(command("user", "quota", "alice", "--objects", "12"))
                 .contains("bucket limit: 4");
