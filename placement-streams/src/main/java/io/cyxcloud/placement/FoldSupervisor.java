@@ -96,6 +96,11 @@ final class FoldSupervisor implements AutoCloseable {
                 : List.of();
     }
 
+    /** Returns whether the folds are stopped for a reconciliation. */
+    boolean isPaused() {
+        return streams == null;
+    }
+
     /** Returns the reason why the folds do not run normally; empty if they do. */
     Optional<String> problem() {
         KafkaStreams running = streams;

@@ -48,12 +48,12 @@ public final class PlacementService implements AutoCloseable {
     /** Of a question that {@link #metadata} asks. */
     private static final Duration CALL_MAX = Duration.ofSeconds(10);
 
-    private static final long READY_POLL_MS = 20;
     private static final Logger LOG = LoggerFactory.getLogger(PlacementService.class);
 
     private final EventLog log;
     private final FoldSupervisor folds;
     private final FaultPauses pauses = new FaultPauses("a stream thread of placement");
+    private final RestoreProgress restores = new RestoreProgress();
     private final StreamsOwners owners;
     private final ServedPartitions served = new ServedPartitions();
     private final KafkaLogEnds ends;
@@ -131,20 +131,26 @@ public final class PlacementService implements AutoCloseable {
         return metadata;
     }
 
-    /**
-     * Waits until every partition has an owner, here or elsewhere.
-     *
-     * @return false when the time ran out
-     */
-    public boolean awaitReady(Duration timeout) throws InterruptedException {
-        long endNs = System.nanoTime() + timeout.toNanos();
-        while (!isReady()) {
-            if (System.nanoTime() - endNs > 0) {
-                return false;
+    /** How far startup has come; empty once every partition has an owner, here or elsewhere. */
+    public Optional<String> startupProgress() {
+        int partitions = 0;
+        int owned = 0;
+        try {
+            for (MetadataTable table : MetadataTable.values()) {
+                partitions += log.partitionCount(StreamsOwners.input(table));
+                owned += owners.owners(table).size();
             }
-            Thread.sleep(READY_POLL_MS);
+        } catch (LogUnavailableException e) {
+            return Optional.of("metadata cannot reach the brokers");
         }
-        return true;
+        if (owned < partitions && folds.isPaused()) {
+            return folds.problem().map(why -> "metadata cannot start: " + why);
+        }
+        return owned >= partitions
+                ? Optional.empty()
+                : Optional.of(
+                        "%d of %d metadata partitions are ready, %s"
+                                .formatted(owned, partitions, restores.describe()));
     }
 
     /** Why this instance cannot answer as it should; empty when it can. */
@@ -207,6 +213,7 @@ public final class PlacementService implements AutoCloseable {
                         PlacementTopology.build(served, limits, clients),
                         StreamsProperties.of(config, kafka),
                         clients);
+        streams.setGlobalStateRestoreListener(restores);
         streams.setUncaughtExceptionHandler(fault -> {
             pauses.pause(fault);
             return StreamThreadExceptionResponse.REPLACE_THREAD;
@@ -239,19 +246,5 @@ public final class PlacementService implements AutoCloseable {
                 partition,
                 RecordKeys.ofText("time"),
                 new NoteTime(new CommandId(UUID.randomUUID())));
-    }
-
-    private boolean isReady() {
-        try {
-            for (MetadataTable table : MetadataTable.values()) {
-                int partitions = log.partitionCount(StreamsOwners.input(table));
-                if (owners.owners(table).size() < partitions) {
-                    return false;
-                }
-            }
-            return true;
-        } catch (LogUnavailableException e) {
-            return false;
-        }
     }
 }

@@ -1,13 +1,16 @@
 package io.cyxcloud.infra.broker;
 
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.config.CyxConfig;
+import io.cyxcloud.infra.process.StartupWatch;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
@@ -16,6 +19,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,14 +28,21 @@ import org.slf4j.LoggerFactory;
 public final class BrokerLink implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerLink.class);
     private static final Duration ATTEMPT_MAX = Duration.ofSeconds(5);
-    private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(150);
+
     private static final Duration CREATE_MAX = Duration.ofSeconds(30);
 
     private final CyxConfig.Kafka config;
     private final Admin admin;
+    private final StartupWatch startup;
 
     public BrokerLink(CyxConfig.Kafka config) {
+        this(config, new StartupWatch(config.waitMax(), LOG::info));
+    }
+
+    /** Waits, and reports progress, through {@code startup}. */
+    public BrokerLink(CyxConfig.Kafka config, StartupWatch startup) {
         this.config = config;
+        this.startup = startup;
         this.admin =
                 Admin.create(
                         access(config)
@@ -53,11 +64,21 @@ public final class BrokerLink implements AutoCloseable {
         await("no broker answers at " + config.bootstrapServers(), () -> names() != null);
     }
 
-    /** Waits until so many brokers are there, {@code kafka.waitMax} at most. */
+    /** Waits until so many brokers are registered; {@code kafka.waitMax} at most for each. */
     public void awaitBrokers(int count) throws InterruptedException {
-        await(
-                "fewer than " + count + " brokers at " + config.bootstrapServers(),
-                () -> brokers() >= count);
+        startup.await(() -> {
+            int registered = 0;
+            try {
+                registered = brokers();
+            } catch (ExecutionException | TimeoutException e) {
+                LOG.debug("the brokers cannot be listed", e);
+            }
+            return registered >= count
+                    ? Optional.empty()
+                    : Optional.of(
+                            "fewer than %d brokers at %s: %d registered"
+                                    .formatted(count, config.bootstrapServers(), registered));
+        });
     }
 
     /** Waits until every topic of the catalogue is there, {@code kafka.waitMax} at most. */
@@ -79,6 +100,16 @@ public final class BrokerLink implements AutoCloseable {
      * kafka.waitMax} at most. Topics of earlier versions learn to take records of today's size.
      */
     public List<String> createTopics() throws InterruptedException {
+        Set<String> created = new TreeSet<>();
+        await(
+                "the topics cannot be created at " + config.bootstrapServers(),
+                () -> tryCreate(created));
+        var _ = ServedTopics.awaitEnds(admin, created, startup);
+        return List.copyOf(created);
+    }
+
+    /** Returns false when the attempt should be repeated. Adds to {@code created} beforehand. */
+    private boolean tryCreate(Set<String> created) throws InterruptedException, TimeoutException {
         try {
             RecordSizes.raise(admin);
             Set<String> missing = missing();
@@ -90,17 +121,26 @@ public final class BrokerLink implements AutoCloseable {
                             .filter(topic -> missing.contains(topic.name()))
                             .map(topic -> TopicDefinition.of(topic, config))
                             .toList();
+            created.addAll(missing); // a request that times out may still succeed
             admin.createTopics(wanted).all().get(CREATE_MAX.toMillis(), TimeUnit.MILLISECONDS);
-            var _ = ServedTopics.awaitEnds(admin, missing);
-            return missing.stream().toList();
+            return true;
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof TopicExistsException) {
-                return List.of(); // another one made them in the meantime
+            if (isTransient(e)) {
+                return false;
             }
             throw failure(e);
-        } catch (TimeoutException e) {
-            throw failure(e);
+        } catch (LogUnavailableException e) {
+            if (e.getCause() instanceof ExecutionException failed && !isTransient(failed)) {
+                throw e;
+            }
+            return false;
         }
+    }
+
+    /** A topic that exists was created by a concurrent or an earlier attempt. */
+    private static boolean isTransient(ExecutionException failure) {
+        return failure.getCause() instanceof RetriableException
+                || failure.getCause() instanceof TopicExistsException;
     }
 
     /** Every topic of the catalogue and its partitions; 0 when it is not there. */
@@ -158,25 +198,16 @@ public final class BrokerLink implements AutoCloseable {
     }
 
     private void await(String what, Condition condition) throws InterruptedException {
-        long deadline = System.nanoTime() + config.waitMax().toNanos();
-        boolean said = false;
-        while (true) {
+        startup.await(() -> {
             try {
                 if (condition.holds()) {
-                    return;
+                    return Optional.empty();
                 }
             } catch (ExecutionException | TimeoutException e) {
                 LOG.debug("{}", what, e);
             }
-            if (System.nanoTime() > deadline) {
-                throw new OperatorException(what + " after " + config.waitMax().toSeconds() + " s");
-            }
-            if (!said) {
-                LOG.info("waiting: {}", what);
-                said = true;
-            }
-            Thread.sleep(BETWEEN_ATTEMPTS);
-        }
+            return Optional.of(what);
+        });
     }
 
     private OperatorException failure(Exception e) {

@@ -200,6 +200,10 @@ public final class BrokerServer implements AutoCloseable {
                         Map.entry("group.streams.initial.rebalance.delay.ms", "0"),
                         // the controller would write and sync an empty record twice a second
                         Map.entry("metadata.max.idle.interval.ms", "0"),
+                        // by default a broker exits when its peers take over a minute to start
+                        Map.entry(
+                                "initial.broker.registration.timeout.ms",
+                                String.valueOf(Integer.MAX_VALUE)),
                         Map.entry("num.network.threads", "2"),
                         // a request handler blocks while it syncs
                         Map.entry("num.io.threads", "8"),

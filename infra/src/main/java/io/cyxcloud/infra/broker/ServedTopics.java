@@ -1,16 +1,21 @@
 package io.cyxcloud.infra.broker;
 
 import io.cyxcloud.infra.OperatorException;
+import io.cyxcloud.infra.process.StartupWatch;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Waits until every partition has a leader that takes records. A new topic has a name before that,
@@ -18,36 +23,44 @@ import org.apache.kafka.common.TopicPartition;
  * second taken, and the first one's retries are out of order for ever (KAFKA-15591).
  */
 public final class ServedTopics {
-    private static final Duration SERVED_MAX = Duration.ofSeconds(60);
+    private static final Logger LOG = LoggerFactory.getLogger(ServedTopics.class);
+    private static final Duration STALL_MAX = Duration.ofMinutes(1);
     private static final Duration ATTEMPT_MAX = Duration.ofSeconds(5);
-    private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(50);
 
     private ServedTopics() {}
 
     /**
      * Where each partition ends, once all leaders say so.
      *
-     * @throws OperatorException when one is silent for a minute
+     * @throws OperatorException when no further leader has responded for a minute
      */
     public static Map<TopicPartition, Long> awaitEnds(Admin admin, Collection<String> topics)
             throws InterruptedException {
-        long beganNs = System.nanoTime();
-        while (true) {
-            try {
-                return ends(admin, topics);
-            } catch (ExecutionException | TimeoutException e) {
-                if (System.nanoTime() - beganNs > SERVED_MAX.toNanos()) {
-                    throw new OperatorException(
-                            "not every partition of %s has a leader after %d s: are all brokers up?"
-                                    .formatted(topics, SERVED_MAX.toSeconds()),
-                            e);
-                }
-            }
-            Thread.sleep(BETWEEN_ATTEMPTS);
-        }
+        return awaitEnds(admin, topics, new StartupWatch(STALL_MAX, LOG::info));
     }
 
-    private static Map<TopicPartition, Long> ends(Admin admin, Collection<String> topics)
+    /** The same, for as long as {@code startup} sees progress. */
+    static Map<TopicPartition, Long> awaitEnds(
+            Admin admin, Collection<String> topics, StartupWatch startup)
+            throws InterruptedException {
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        startup.await(() -> {
+            try {
+                readEnds(admin, topics, ends);
+                return Optional.empty();
+            } catch (ExecutionException | TimeoutException e) {
+                LOG.debug("not every partition has a leader", e);
+                return Optional.of(
+                        "not every partition has a leader (%d have): are all brokers up?"
+                                .formatted(ends.size()));
+            }
+        });
+        return ends;
+    }
+
+    /** Adds the end offsets that are known to {@code ends}, also when others are not. */
+    private static void readEnds(
+            Admin admin, Collection<String> topics, Map<TopicPartition, Long> ends)
             throws InterruptedException, ExecutionException, TimeoutException {
         Map<TopicPartition, OffsetSpec> latest = new HashMap<>();
         admin.describeTopics(topics)
@@ -59,11 +72,16 @@ public final class ServedTopics {
                                         latest.put(
                                                 new TopicPartition(name, p.partition()),
                                                 OffsetSpec.latest())));
-        Map<TopicPartition, Long> ends = new HashMap<>();
-        admin.listOffsets(latest)
-                .all()
-                .get(ATTEMPT_MAX.toMillis(), TimeUnit.MILLISECONDS)
-                .forEach((partition, end) -> ends.put(partition, end.offset()));
-        return ends;
+        ListOffsetsResult offsets = admin.listOffsets(latest);
+        try {
+            offsets.all().get(ATTEMPT_MAX.toMillis(), TimeUnit.MILLISECONDS);
+        } finally {
+            for (TopicPartition partition : latest.keySet()) {
+                var end = offsets.partitionResult(partition);
+                if (end.isDone() && !end.isCompletedExceptionally()) {
+                    ends.put(partition, end.get().offset());
+                }
+            }
+        }
     }
 }

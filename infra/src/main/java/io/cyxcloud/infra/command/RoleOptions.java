@@ -2,6 +2,7 @@ package io.cyxcloud.infra.command;
 
 import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.config.CyxConfig;
+import io.cyxcloud.infra.process.ChildProcess;
 import io.cyxcloud.infra.process.LogSetup;
 import io.cyxcloud.infra.process.Stop;
 import java.nio.file.Path;
@@ -51,6 +52,9 @@ final class RoleOptions {
             throw e;
         }
         try (role) {
+            if (child) {
+                System.out.println(ChildProcess.STARTED);
+            }
             stop.await();
         }
         String failure = stop.failure();

@@ -47,7 +47,7 @@ public record CyxConfig(
                     @Default("4")
                     @Range(min = 1, max = 1024)
                     int chunkPartitions,
-            @Doc("how long a starting role waits for a broker and for the topics") @Default("60s")
+            @Doc("how long startup may go without progress before it fails") @Default("5m")
                     Duration waitMax,
             @Doc(
                             "new objects are rejected while a broker's disk has less free space;"

@@ -1,6 +1,7 @@
 package io.cyxcloud.infra.dev;
 
 import io.cyxcloud.events.value.StorageClass;
+import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.archive.Archive;
 import io.cyxcloud.infra.archive.LogImport;
 import io.cyxcloud.infra.archive.core.Cut;
@@ -10,6 +11,7 @@ import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.pki.ClusterAuthority;
 import io.cyxcloud.infra.process.ChildProcess;
 import io.cyxcloud.infra.process.Leftovers;
+import io.cyxcloud.infra.process.StartupWatch;
 import io.cyxcloud.infra.process.Supervisor;
 import io.cyxcloud.infra.reconcile.LogReconciliation;
 import io.cyxcloud.infra.roles.RoleKind;
@@ -18,14 +20,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +41,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DevCluster implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DevCluster.class);
-    private static final Duration READY_MAX = Duration.ofMinutes(4);
-    private static final Duration LISTENING_MAX = Duration.ofSeconds(30);
+
     private static final int STARTING_MAX = 4;
 
     private final DevFolder folder;
@@ -50,6 +52,8 @@ public final class DevCluster implements AutoCloseable {
     private final RootCredentials credentials;
     private final Supervisor children;
     private final LocalRoles local;
+    private final StartupWatch startup;
+    private final Consumer<String> report;
     private final Map<String, RoleSpec> specs = new LinkedHashMap<>();
     private @Nullable DevDatabase database;
     private volatile boolean brokersRun;
@@ -88,7 +92,9 @@ public final class DevCluster implements AutoCloseable {
         var _ = authority.issueOnce(DevFolder.OPERATOR, List.of());
         this.plan = new DevPlan(base, folder, ports, authority);
         this.config = plan.shared();
-        this.local = new LocalRoles(this.config.metrics());
+        this.report = report;
+        this.startup = new StartupWatch(this.config.kafka().waitMax(), report);
+        this.local = new LocalRoles(this.config.metrics(), startup);
         this.children = new Supervisor(this.config.dev().restart(), report);
         Stream.of(
                         plan.brokers(),
@@ -149,7 +155,7 @@ public final class DevCluster implements AutoCloseable {
         if (!brokersRun) {
             startBrokers();
         }
-        try (BrokerLink broker = new BrokerLink(config.kafka())) {
+        try (BrokerLink broker = new BrokerLink(config.kafka(), startup)) {
             broker.createTopics();
         }
         try (LogReconciliation reconciliation = new LogReconciliation(config.kafka(), LOG::info)) {
@@ -160,9 +166,7 @@ public final class DevCluster implements AutoCloseable {
             }
         }
         // metadata first: nodes start while it waits for its partitions
-        startListening(
-                Stream.concat(names(RoleKind.PLACEMENT).stream(), nodeNames().stream()).toList(),
-                Stream.concat(ports.placements().stream(), ports.nodes().stream()).toList());
+        startAll(Stream.concat(names(RoleKind.PLACEMENT).stream(), nodeNames().stream()).toList());
         start(RoleKind.REPAIR.command());
         for (String gateway : names(RoleKind.GATEWAY)) {
             start(gateway);
@@ -171,7 +175,7 @@ public final class DevCluster implements AutoCloseable {
             start(console);
         }
         if (hasOwnDatabase()) {
-            database = DevDatabase.start(folder.database(), ports.database());
+            database = DevDatabase.start(folder.database(), ports.database(), startup);
         }
         for (String projection : names(RoleKind.PROJECTION)) {
             start(projection);
@@ -179,15 +183,16 @@ public final class DevCluster implements AutoCloseable {
         for (String notifications : names(RoleKind.NOTIFICATIONS)) {
             start(notifications);
         }
-        Readiness.await(
-                config, ports.gateways(), roomiestClass().scheme().writeQuorum(), READY_MAX);
+        awaitChildren(names(RoleKind.GATEWAY));
+        Readiness.await(config, roomiestClass().scheme().writeQuorum(), startup);
     }
 
     private void startBrokers() throws Exception {
         for (String broker : names(RoleKind.BROKER)) {
             start(broker);
         }
-        try (BrokerLink broker = new BrokerLink(config.kafka())) {
+        awaitChildren(names(RoleKind.BROKER));
+        try (BrokerLink broker = new BrokerLink(config.kafka(), startup)) {
             broker.awaitBrokers(names(RoleKind.BROKER).size());
         }
         brokersRun = true;
@@ -270,14 +275,11 @@ public final class DevCluster implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try {
+        // closed in reverse order, each even if an earlier one fails
+        try (folder;
+                DevDatabase _ = database;
+                children) {
             local.close();
-            children.close();
-            if (database != null) {
-                database.close();
-            }
-        } finally {
-            folder.close();
         }
     }
 
@@ -321,31 +323,43 @@ public final class DevCluster implements AutoCloseable {
     }
 
     /** A few at a time: eighteen processes that start at once wait for each other's compilers. */
-    private void startListening(List<String> names, List<Integer> listening) throws Exception {
+    private void startAll(List<String> names) throws Exception {
         try (ExecutorService starters = Executors.newFixedThreadPool(STARTING_MAX)) {
-            List<Future<?>> starting = new ArrayList<>();
-            for (int i = 0; i < names.size(); i++) {
-                String name = names.get(i);
-                int port = listening.get(i);
-                starting.add(
-                        starters.submit(() -> {
-                            startListening(name, port);
-                            return null;
-                        }));
+            CompletionService<String> starting = new ExecutorCompletionService<>(starters);
+            for (String name : names) {
+                var _ =
+                        starting.submit(() -> {
+                            startAndAwait(name);
+                            return name;
+                        });
             }
-            for (Future<?> one : starting) {
-                one.get();
+            try {
+                for (int i = 0; i < names.size(); i++) {
+                    starting.take().get();
+                }
+            } finally {
+                starters.shutdownNow(); // after a failure or a signal, abandon the other starts
             }
-        } catch (java.util.concurrent.ExecutionException e) {
+        } catch (ExecutionException e) {
             throw e.getCause() instanceof Exception cause ? cause : e;
         }
     }
 
-    /** Returns when the role listens; one that is slow to is left to {@link Readiness}. */
-    private void startListening(String role, int port) throws Exception {
+    private void startAndAwait(String role) throws Exception {
         start(role);
-        if (isChild(spec(role))) {
-            Readiness.awaitListening(port, LISTENING_MAX);
+        try {
+            awaitChildren(List.of(role));
+        } catch (OperatorException e) {
+            if (spec(role).kind() != RoleKind.NODE) {
+                throw e;
+            }
+            report.accept(String.valueOf(e.getMessage())); // the others may still make a quorum
         }
+    }
+
+    /** Waits for those of the roles that have a process of their own. */
+    private void awaitChildren(List<String> roles) throws InterruptedException {
+        List<String> own = roles.stream().filter(role -> isChild(spec(role))).toList();
+        startup.await(() -> children.startupProgress(own));
     }
 }

@@ -2,6 +2,8 @@ package io.cyxcloud.infra.dev;
 
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.infra.OperatorException;
+import io.cyxcloud.infra.process.ProcessWork;
+import io.cyxcloud.infra.process.StartupWatch;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,17 +11,36 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** A PostgreSQL for the tables of a development cluster, on 127.0.0.1, without a password. */
 public final class DevDatabase implements AutoCloseable {
-    private static final Duration START_MAX = Duration.ofMinutes(1);
+    /** Effectively no limit: a {@link StartupWatch} decides when recovery has stalled. */
+    private static final Duration START_MAX = Duration.ofDays(7);
+
+    /**
+     * PostgreSQL runs as a daemon and would outlive a killed cluster. This script stops it when its
+     * standard input closes. It retries briefly, because the server may be about to start.
+     */
+    private static final String WATCHDOG =
+            """
+            trap '' INT TERM HUP
+            while read -r _; do :; done
+            for _ in 1 2 3 4 5; do
+              read -r pid <"$1" && grep -q postgres "/proc/$pid/comm" && exec kill -INT "$pid"
+              sleep 1
+            done
+            """;
+
     private static final Duration LEFTOVER_MAX = Duration.ofSeconds(20);
 
     private final EmbeddedPostgres postgres;
+    private final Process watchdog;
 
-    private DevDatabase(EmbeddedPostgres postgres) {
+    private DevDatabase(EmbeddedPostgres postgres, Process watchdog) {
+        this.watchdog = watchdog;
         this.postgres = postgres;
     }
 
@@ -38,42 +59,91 @@ public final class DevDatabase implements AutoCloseable {
      *
      * @param folder of its software and its files
      */
-    static DevDatabase start(Path folder, int port) {
+    static DevDatabase start(Path folder, int port, StartupWatch startup)
+            throws IOException, InterruptedException {
         Path files = folder.resolve("files").toAbsolutePath();
+        Path pidFile = files.resolve("postmaster.pid");
+        DurableFiles.createDirectories(folder);
+        stopServer(pidFile);
+        Process watchdog =
+                new ProcessBuilder("bash", "-c", WATCHDOG, "postgres-watchdog", pidFile.toString())
+                        .redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                        .start();
+        FutureTask<EmbeddedPostgres> starting =
+                new FutureTask<>(
+                        EmbeddedPostgres.builder()
+                                        .setOverrideWorkingDirectory(
+                                                folder.toAbsolutePath().toFile())
+                                        .setDataDirectory(files)
+                                        .setCleanDataDirectory(false)
+                                        .setPort(port)
+                                        .setServerConfig("fsync", "on") // it is off otherwise
+                                        .setPGStartupWait(START_MAX)
+                                ::start);
+        Thread.ofPlatform().daemon().name("postgres-start").start(starting);
         try {
-            DurableFiles.createDirectories(folder);
-            stopLeftover(files.resolve("postmaster.pid"));
-            return new DevDatabase(
-                    EmbeddedPostgres.builder()
-                            .setOverrideWorkingDirectory(folder.toAbsolutePath().toFile())
-                            .setDataDirectory(files)
-                            .setCleanDataDirectory(false)
-                            .setPort(port)
-                            .setServerConfig("fsync", "on") // it is off otherwise
-                            .setPGStartupWait(START_MAX)
-                            .start());
-        } catch (IOException | IllegalStateException e) {
+            startup.await(
+                    () -> starting.isDone() ? Optional.empty() : Optional.of(progress(pidFile)));
+            syncBinaries(folder);
+            return new DevDatabase(starting.get(), watchdog);
+        } catch (ExecutionException | OperatorException e) {
+            abandon(starting, pidFile, watchdog);
             throw new OperatorException(
                     "PostgreSQL does not start here ("
                             + e.getMessage()
                             + "); projection.jdbcUrl may name one that runs",
                     e);
+        } catch (IOException | InterruptedException e) {
+            abandon(starting, pidFile, watchdog);
+            throw e;
         }
     }
 
-    /** One whose cluster was killed goes on without it. */
-    private static void stopLeftover(Path pidFile) throws IOException {
-        if (!Files.exists(pidFile)) {
-            return;
+    private static String progress(Path pidFile) {
+        // a child of the server replays the write-ahead log
+        return server(pidFile).stream()
+                .flatMap(ProcessHandle::children)
+                .map(ProcessWork::describe)
+                .distinct()
+                .reduce("PostgreSQL is starting", (text, work) -> text + ", " + work);
+    }
+
+    /** The library unpacks them once, without a sync. */
+    private static void syncBinaries(Path folder) throws IOException {
+        try (var unpacked = Files.newDirectoryStream(folder, "PG-*")) {
+            for (Path binaries : unpacked) {
+                DurableFiles.syncTree(binaries);
+            }
         }
-        long pid = Long.parseLong(Files.readAllLines(pidFile).getFirst().strip());
-        Optional<ProcessHandle> running =
-                ProcessHandle.of(pid)
-                        .filter(process ->
-                                process.info().command().orElse("").endsWith("postgres"));
+    }
+
+    private static void abandon(FutureTask<?> starting, Path pidFile, Process watchdog)
+            throws IOException {
+        starting.cancel(true);
+        watchdog.getOutputStream().close();
+        stopServer(pidFile);
+        watchdog.onExit().join();
+    }
+
+    private static Optional<ProcessHandle> server(Path pidFile) {
+        try {
+            return Files.readAllLines(pidFile).stream()
+                    .findFirst()
+                    .flatMap(line -> ProcessHandle.of(Long.parseLong(line.strip())))
+                    .filter(process -> process.info().command().orElse("").endsWith("postgres"));
+        } catch (IOException | NumberFormatException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Stops the server of a pid file, if it runs. */
+    private static void stopServer(Path pidFile) throws IOException {
+        Optional<ProcessHandle> running = server(pidFile);
         if (running.isEmpty()) {
             return;
         }
+        long pid = running.get().pid();
         // its fast stop, which does not wait for those who are connected
         new ProcessBuilder("kill", "-INT", String.valueOf(pid)).inheritIO().start();
         try {
@@ -87,6 +157,10 @@ public final class DevDatabase implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        postgres.close();
+        try {
+            postgres.close();
+        } finally {
+            watchdog.destroyForcibly().onExit().join();
+        }
     }
 }

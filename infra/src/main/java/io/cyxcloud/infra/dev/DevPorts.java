@@ -180,6 +180,9 @@ public record DevPorts(
 
     /** Keeps them for the next start. */
     void write(Path root) {
+        if (read(root).equals(Optional.of(this))) {
+            return; // a full disk must not prevent a restart
+        }
         ObjectNode file = YAML.createObjectNode();
         ObjectNode ports = file.putObject("ports");
         gateways.forEach(ports.putArray("gateway")::add);

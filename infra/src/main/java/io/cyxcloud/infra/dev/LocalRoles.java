@@ -2,6 +2,7 @@ package io.cyxcloud.infra.dev;
 
 import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.metrics.ProcessMonitor;
+import io.cyxcloud.infra.process.StartupWatch;
 import io.cyxcloud.infra.roles.ProcessContext;
 import io.cyxcloud.infra.roles.RoleKind;
 import java.util.ArrayList;
@@ -25,10 +26,12 @@ final class LocalRoles implements AutoCloseable {
 
     private final Map<String, Running> running = new LinkedHashMap<>();
     private final CyxConfig.Metrics metrics;
+    private final StartupWatch startup;
     private @Nullable ProcessMonitor monitor;
     private @Nullable ProcessContext context;
 
-    LocalRoles(CyxConfig.Metrics metrics) {
+    LocalRoles(CyxConfig.Metrics metrics, StartupWatch startup) {
+        this.startup = startup;
         this.metrics = metrics;
     }
 
@@ -83,7 +86,7 @@ final class LocalRoles implements AutoCloseable {
 
     private synchronized ProcessContext context(CyxConfig config) throws InterruptedException {
         if (context == null) {
-            context = ProcessContext.connect(config, true, LOG::error, monitor());
+            context = ProcessContext.connect(config, true, LOG::error, monitor(), startup);
         }
         return context;
     }

@@ -1,14 +1,15 @@
 package io.cyxcloud.infra.process;
 
 import io.cyxcloud.infra.config.ConfigKey;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
@@ -57,18 +58,29 @@ public final class ChildProcess implements AutoCloseable {
                     "-XX:SweeperThreshold=100",
                     "-XX:+ExitOnOutOfMemoryError");
 
+    /** The line that a child prints once its role has started. */
+    public static final String STARTED = "cyxcloud: started";
+
+    /** A killed process that is blocked on a disk may not end; stopping then goes on without it. */
+    private static final Duration KILLED_MAX = Duration.ofSeconds(5);
+
+    private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
+
     private final Spec spec;
     private final Process process;
+    private final ChildOutput output;
 
     private ChildProcess(Spec spec, Process process) {
         this.spec = spec;
         this.process = process;
+        this.output = new ChildOutput(process, spec.logFile().resolveSibling(spec.name() + ".out"));
     }
 
     /** Starts the process. What it prints beside its log goes to a file next to the log. */
     public static ChildProcess start(Spec spec) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add(marker(spec.pidFile()));
         command.addAll(ALWAYS);
         command.addAll(spec.javaFlags());
         command.addAll(List.of("-cp", System.getProperty("java.class.path")));
@@ -77,15 +89,16 @@ public final class ChildProcess implements AutoCloseable {
         command.addAll(List.of("--child", "--log-file", spec.logFile().toString()));
         Files.createDirectories(spec.logFile().toAbsolutePath().getParent());
         Files.createDirectories(spec.pidFile().toAbsolutePath().getParent());
-        File printed = spec.logFile().resolveSibling(spec.name() + ".out").toFile();
+
         ProcessBuilder builder =
                 new ProcessBuilder(command)
                         .redirectInput(ProcessBuilder.Redirect.PIPE)
-                        .redirectOutput(ProcessBuilder.Redirect.to(printed))
                         .redirectErrorStream(true);
         // its file holds what our environment's settings came to, such as the port chosen for 0
         builder.environment().keySet().removeIf(ConfigKey::isEnvironmentVariable);
         Process process = builder.start();
+        RUNNING.add(process);
+        var _ = process.onExit().thenAccept(RUNNING::remove);
         try {
             Files.writeString(spec.pidFile(), process.pid() + "\n");
         } catch (IOException e) {
@@ -94,6 +107,34 @@ public final class ChildProcess implements AutoCloseable {
                     .warn("could not write {}: {}", spec.pidFile(), e.toString());
         }
         return new ChildProcess(spec, process);
+    }
+
+    /**
+     * The argument that identifies the process of a pid file. It comes first, because Java reports
+     * only the first 4 KiB of another process's command line.
+     */
+    static String marker(Path pidFile) {
+        return "-Dcyxcloud.pidFile=" + pidFile.toAbsolutePath().normalize();
+    }
+
+    /** Kills every child of this process and waits for them. Call it before halting. */
+    static void killAll() {
+        var exits =
+                RUNNING.stream()
+                        .map(process -> process.destroyForcibly().onExit())
+                        .toArray(CompletableFuture<?>[]::new);
+        CompletableFuture.allOf(exits)
+                .completeOnTimeout(null, KILLED_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+    }
+
+    ChildOutput output() {
+        return output;
+    }
+
+    /** The work that it has done so far; see {@link ProcessWork}. */
+    String work() {
+        return ProcessWork.describe(process.toHandle());
     }
 
     public Spec spec() {
@@ -138,7 +179,7 @@ public final class ChildProcess implements AutoCloseable {
             }
             Files.deleteIfExists(spec.pidFile());
         } catch (InterruptedException e) {
-            process.destroyForcibly();
+            kill();
             Thread.currentThread().interrupt();
         } catch (IOException e) {
             // a stale pid file is recognised at the next start

@@ -7,17 +7,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
-/** Processes of an earlier run whose parent was killed: they end by themselves, within seconds. */
+/** Children of an earlier run whose parent was killed. They normally stop within seconds. */
 public final class Leftovers {
     private static final Duration END_MAX = Duration.ofSeconds(20);
 
     private Leftovers() {}
 
-    /** Waits until every process that has a pid file in the folder has ended. */
+    /** Waits for every process that has a pid file in the directory, and kills those that hang. */
     public static void await(Path folder) throws IOException, InterruptedException {
         if (!Files.isDirectory(folder)) {
             return;
@@ -28,17 +29,24 @@ public final class Leftovers {
         }
         for (Path file : files) {
             Optional<ProcessHandle> left = running(file);
-            if (left.isPresent()) {
-                try {
-                    left.get().onExit().get(END_MAX.toMillis(), TimeUnit.MILLISECONDS);
-                } catch (TimeoutException | java.util.concurrent.ExecutionException e) {
+            if (left.isPresent() && !ends(left.get())) {
+                left.get().destroyForcibly();
+                if (!ends(left.get())) {
                     throw new OperatorException(
-                            "process %d of an earlier run still runs (%s)"
-                                    .formatted(left.get().pid(), file),
-                            e);
+                            "process %d of an earlier run cannot be killed (%s)"
+                                    .formatted(left.get().pid(), file));
                 }
             }
             Files.deleteIfExists(file);
+        }
+    }
+
+    private static boolean ends(ProcessHandle process) throws InterruptedException {
+        try {
+            process.onExit().get(END_MAX.toMillis(), TimeUnit.MILLISECONDS);
+            return true;
+        } catch (TimeoutException | ExecutionException e) {
+            return process.info().command().isEmpty(); // a zombie has released its ports and files
         }
     }
 
@@ -50,7 +58,7 @@ public final class Leftovers {
                     .filter(handle ->
                             handle.info()
                                     .commandLine()
-                                    .map(line -> line.contains("io.cyxcloud"))
+                                    .map(line -> line.contains(ChildProcess.marker(file)))
                                     .orElse(false));
         } catch (NumberFormatException e) {
             return Optional.empty();

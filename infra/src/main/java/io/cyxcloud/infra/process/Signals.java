@@ -14,7 +14,7 @@ public final class Signals {
 
     /**
      * Runs {@code stop} on SIGINT and SIGTERM, on a thread of its own; a second signal ends the
-     * process at once.
+     * process and its children at once.
      */
     public static void onStop(Runnable stop) {
         Object handler;
@@ -32,6 +32,7 @@ public final class Signals {
                                 if (first.getAndSet(false)) {
                                     stop.run();
                                 } else {
+                                    ChildProcess.killAll();
                                     Runtime.getRuntime().halt(130);
                                 }
                                 return null;

@@ -87,6 +87,7 @@ public final class Stop {
             return;
         }
         System.err.println("cyxcloud: the stop took too long, ending");
+        ChildProcess.killAll();
         Runtime.getRuntime().halt(1);
     }
 }

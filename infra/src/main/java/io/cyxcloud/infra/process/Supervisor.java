@@ -1,11 +1,13 @@
 package io.cyxcloud.infra.process;
 
+import io.cyxcloud.infra.OperatorException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executors;
@@ -26,6 +28,9 @@ public final class Supervisor implements AutoCloseable {
     /** A process that ran this long did not fail at its start. */
     private static final Duration STEADY = Duration.ofSeconds(60);
 
+    /** A child that exits this often before it has started will not start. */
+    private static final int START_FAILURES_MAX = 3;
+
     private final boolean restart;
     private final Consumer<String> report;
     private final ScheduledExecutorService timer =
@@ -40,6 +45,8 @@ public final class Supervisor implements AutoCloseable {
         private @Nullable ChildProcess process;
         private boolean wanted = true;
         private long startedNs;
+        private int exitCount;
+        private String lastError = "";
         private Duration pause = PAUSE_MIN;
 
         Child(ChildProcess.Spec spec, int stage) {
@@ -61,9 +68,37 @@ public final class Supervisor implements AutoCloseable {
 
     /** Starts a process that is stopped with its stage. */
     public synchronized void start(ChildProcess.Spec spec, int stage) throws IOException {
+        if (stopping) {
+            throw new IOException(spec.name() + " was not started: the cluster is stopping");
+        }
         Child child = new Child(spec, stage);
         children.put(spec.name(), child);
         launch(child);
+    }
+
+    /**
+     * The startup progress of children, for a {@link StartupWatch}.
+     *
+     * @return empty when the roles of all of them have started
+     * @throws OperatorException when one has exited and will not be started again, or keeps exiting
+     */
+    public synchronized Optional<String> startupProgress(List<String> names) {
+        List<String> pending = new ArrayList<>();
+        for (String name : names) {
+            Child child = child(name);
+            if (child.exitCount >= (restart ? START_FAILURES_MAX : 1)) {
+                throw new OperatorException(
+                        "%s does not start%s; see %s"
+                                .formatted(name, child.lastError, child.spec.logFile()));
+            }
+            ChildProcess process = child.process;
+            if (process == null || !process.isAlive()) {
+                pending.add(name + " has exited");
+            } else if (!process.output().hasStarted()) {
+                pending.add(name + " is starting, " + process.work());
+            }
+        }
+        return pending.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", pending));
     }
 
     /** The process id of a child that runs. */
@@ -135,6 +170,8 @@ public final class Supervisor implements AutoCloseable {
         if (stopping || !child.wanted || child.process != process) {
             return;
         }
+        child.exitCount++;
+        child.lastError = process.output().error().map(error -> ": " + error).orElse("");
         String name = child.spec.name();
         String how = name + " ended with code " + code + ", see " + child.spec.logFile();
         if (!restart) {

@@ -7,6 +7,7 @@ import io.cyxcloud.infra.broker.BrokerDiskGate;
 import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.metrics.GatewayMeters;
 import io.cyxcloud.infra.process.LogSetup;
+import io.cyxcloud.infra.process.StartupWatch;
 import io.cyxcloud.infra.wiring.PlacedChunkDirectory;
 import io.cyxcloud.ingest.DataPath;
 import io.cyxcloud.ingest.IngestConfig;
@@ -34,6 +35,7 @@ import io.cyxcloud.s3.identity.UserCredentials;
 import io.cyxcloud.s3.inventory.InventoryDelivery;
 import io.cyxcloud.shardstore.client.ShardClient;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -106,7 +108,7 @@ final class GatewayRole {
         GatewayConfig gateway = gateway(config, root);
         ShardClient nodes = parts.add(NetSection.client(config, context));
         Metadata metadata = context.metadata(config);
-        awaitAnswer(metadata, config.kafka().waitMax());
+        awaitAnswer(metadata, context.startup());
         BrokerDiskGate gate = parts.add(new BrokerDiskGate(config.kafka()));
         DataPath path =
                 new DataPath(
@@ -206,19 +208,17 @@ final class GatewayRole {
     }
 
     /** A gateway that listens should have something to say. */
-    private static void awaitAnswer(Metadata metadata, Duration max) {
-        long endNs = System.nanoTime() + max.toNanos();
-        while (true) {
-            try {
-                var _ = metadata.bucket(NO_BUCKET);
-                return;
-            } catch (MetadataUnavailableException e) {
-                if (System.nanoTime() - endNs > 0) {
-                    throw new OperatorException(
-                            "metadata does not answer after " + max.toSeconds() + " s", e);
-                }
-                LOG.info("waiting for metadata: {}", e.getMessage());
-            }
+    private static void awaitAnswer(Metadata metadata, StartupWatch startup)
+            throws InterruptedIOException {
+        try {
+            startup.await(() -> {
+                Optional<String> complaint = complaint(metadata);
+                complaint.ifPresent(why -> LOG.info("waiting: {}", why));
+                return complaint.map(_ -> "metadata does not answer (placement.query)");
+            });
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for metadata");
         }
     }
 

@@ -14,11 +14,9 @@ import io.cyxcloud.placement.client.QueryEndpoint;
 import io.cyxcloud.placement.core.chunk.GarbageLimits;
 import io.cyxcloud.placement.core.membership.MembershipLimits;
 import java.lang.management.ManagementFactory;
-import java.time.Duration;
 
 /** Starts metadata. */
 final class PlacementRole {
-    private static final Duration READY_MAX = Duration.ofSeconds(90);
 
     /** The rest is for the heap, the page cache, and whatever else runs there. */
     private static final int MEMORY_PER_CACHE = 32;
@@ -107,22 +105,24 @@ final class PlacementRole {
                         group(config),
                         rules(config));
         Closeables parts = new Closeables();
-        PlacementMeters meters = new PlacementMeters(parts.add(context.meters()));
-        // Started first: it must report a record of newer software that keeps the folds from
-        // starting.
-        parts.add(new QuarantineScanner(context.kafka(), context.promptLog()));
-        parts.add(new RetentionBackstop(context.kafka()));
-        PlacementService service =
-                parts.add(
-                        PlacementService.start(
-                                translated,
-                                context.kafka(),
-                                context.promptLog(),
-                                context.traces().ofMetadata(meters)));
-        if (!service.awaitReady(READY_MAX)) {
+        PlacementService service;
+        try {
+            PlacementMeters meters = new PlacementMeters(parts.add(context.meters()));
+            // Started first: it must report a record of newer software that keeps the folds from
+            // starting.
+            parts.add(new QuarantineScanner(context.kafka(), context.promptLog()));
+            parts.add(new RetentionBackstop(context.kafka()));
+            service =
+                    parts.add(
+                            PlacementService.start(
+                                    translated,
+                                    context.kafka(),
+                                    context.promptLog(),
+                                    context.traces().ofMetadata(meters)));
+            context.startup().await(service::startupProgress);
+        } catch (InterruptedException | RuntimeException e) {
             parts.close();
-            throw new OperatorException(
-                    "metadata partitions have no owner after " + READY_MAX.toSeconds() + " s");
+            throw e;
         }
         if (config.placement().autoTrimPercent() > 0) {
             parts.add(

@@ -7,6 +7,7 @@ import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.metrics.MeterGroup;
 import io.cyxcloud.infra.metrics.ProcessMonitor;
 import io.cyxcloud.infra.metrics.Vitals;
+import io.cyxcloud.infra.process.StartupWatch;
 import io.cyxcloud.infra.trace.Traces;
 import io.cyxcloud.placement.client.ClusterView;
 import io.cyxcloud.placement.client.CommandLog;
@@ -25,12 +26,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What the roles of one process share: the way to the log, the cluster map, event loops. Opened
  * when first asked for; closed after the roles. Thread-safe.
  */
 public final class ProcessContext implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ProcessContext.class);
     private static final int NET_THREADS = 2;
     private static final Duration METADATA_DEADLINE = Duration.ofSeconds(10);
 
@@ -39,6 +43,7 @@ public final class ProcessContext implements AutoCloseable {
     private final boolean manyRoles;
     private final Consumer<String> ended;
     private final ProcessMonitor monitor;
+    private final StartupWatch startup;
     private final Closeables opened = new Closeables();
     private @Nullable EventLog promptLog;
     private @Nullable EventLog patientLog;
@@ -58,27 +63,42 @@ public final class ProcessContext implements AutoCloseable {
     public static ProcessContext connect(
             CyxConfig config, boolean manyRoles, Consumer<String> ended)
             throws InterruptedException {
-        return connect(config, manyRoles, ended, ProcessMonitor.silent());
+        return connect(
+                config,
+                manyRoles,
+                ended,
+                ProcessMonitor.silent(),
+                new StartupWatch(config.kafka().waitMax(), LOG::info));
     }
 
     /**
      * The same in a process that tells of itself.
      *
      * @param monitor stays open
+     * @param startup waits for the steps of the roles' startup, and reports their progress
      */
     public static ProcessContext connect(
-            CyxConfig config, boolean manyRoles, Consumer<String> ended, ProcessMonitor monitor)
+            CyxConfig config,
+            boolean manyRoles,
+            Consumer<String> ended,
+            ProcessMonitor monitor,
+            StartupWatch startup)
             throws InterruptedException {
-        try (BrokerLink broker = new BrokerLink(config.kafka())) {
+        try (BrokerLink broker = new BrokerLink(config.kafka(), startup)) {
             broker.awaitBroker();
             broker.awaitTopics();
         }
         SchemaSection.join(config);
-        return new ProcessContext(config, manyRoles, ended, monitor);
+        return new ProcessContext(config, manyRoles, ended, monitor, startup);
     }
 
     private ProcessContext(
-            CyxConfig config, boolean manyRoles, Consumer<String> ended, ProcessMonitor monitor) {
+            CyxConfig config,
+            boolean manyRoles,
+            Consumer<String> ended,
+            ProcessMonitor monitor,
+            StartupWatch startup) {
+        this.startup = startup;
         this.config = config;
         this.kafka = BrokerLink.access(config.kafka());
         this.manyRoles = manyRoles;
@@ -88,6 +108,10 @@ public final class ProcessContext implements AutoCloseable {
 
     KafkaAccess kafka() {
         return kafka;
+    }
+
+    StartupWatch startup() {
+        return startup;
     }
 
     boolean hasManyRoles() {

@@ -1,9 +1,12 @@
 package io.cyxcloud.infra.roles;
 
 import io.cyxcloud.infra.OperatorException;
+import io.cyxcloud.infra.audit.InterruptedWrites;
 import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.metrics.RepairMeters;
 import io.cyxcloud.infra.wiring.PlacedChunkDirectory;
+import io.cyxcloud.ingest.ChunkDirectory;
+import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.placement.client.Metadata;
 import io.cyxcloud.repair.RepairConfig;
 import io.cyxcloud.repair.RepairService;
@@ -46,13 +49,14 @@ final class RepairRole {
         try {
             ShardClient nodes = parts.add(NetSection.client(config, context));
             Metadata metadata = context.metadata(config);
+            ChunkDirectory directory = new PlacedChunkDirectory(context.cluster(), metadata);
             RepairService service =
                     parts.add(
                             RepairService.start(
                                     translated(config.repair()),
                                     context.kafka(),
                                     context.patientLog(),
-                                    new PlacedChunkDirectory(context.cluster(), metadata),
+                                    directory,
                                     HeldChunks.of(metadata),
                                     context.cluster()::map,
                                     parts.add(WatchedNodes.over(nodes, context, RoleKind.REPAIR)),
@@ -60,6 +64,12 @@ final class RepairRole {
                                             .ofRepair(
                                                     new RepairMeters(
                                                             parts.add(context.meters())))));
+            parts.add(
+                    InterruptedWrites.start(
+                            context.kafka(),
+                            context.patientLog(),
+                            directory,
+                            ShardTransport.of(nodes)));
             parts.add(
                     context.vitals()
                             .watch(

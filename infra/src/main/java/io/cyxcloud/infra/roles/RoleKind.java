@@ -4,10 +4,13 @@ import io.cyxcloud.infra.broker.BrokerServer;
 import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.metrics.ProcessMonitor;
 import io.cyxcloud.infra.process.Precedence;
+import io.cyxcloud.infra.process.StartupWatch;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The roles of a cluster, in the order in which they start; they stop in the reverse order. A
@@ -37,6 +40,8 @@ public enum RoleKind {
     CONSOLE(5, "-Xmx96m", "-XX:MaxDirectMemorySize=48m", "-XX:ReservedCodeCacheSize=48m"),
     PROJECTION(5, "-Xmx256m", "-XX:MaxDirectMemorySize=64m", "-XX:ReservedCodeCacheSize=48m"),
     NOTIFICATIONS(5, "-Xmx128m", "-XX:MaxDirectMemorySize=48m", "-XX:ReservedCodeCacheSize=48m");
+
+    private static final Logger LOG = LoggerFactory.getLogger(RoleKind.class);
 
     /** Of broker and metadata; the launcher has the same, and says why. */
     private static final List<String> SHORT_PAUSES =
@@ -104,8 +109,11 @@ public enum RoleKind {
     }
 
     private AutoCloseable startAlone(CyxConfig config, Consumer<String> ended) throws Exception {
+        StartupWatch startup = new StartupWatch(config.kafka().waitMax(), LOG::info);
         if (this == BROKER) {
-            return BrokerServer.start(config.broker());
+            try (var _ = startup.reportRecovery(command())) {
+                return BrokerServer.start(config.broker());
+            }
         }
         Closeables parts = new Closeables();
         try {
@@ -117,7 +125,7 @@ public enum RoleKind {
                 return parts;
             }
             ProcessContext context =
-                    parts.add(ProcessContext.connect(config, false, ended, monitor));
+                    parts.add(ProcessContext.connect(config, false, ended, monitor, startup));
             parts.add(start(config, context));
             return parts;
         } catch (Exception e) {
@@ -133,11 +141,20 @@ public enum RoleKind {
 
     /** Starts the role in a process with others. Broker and relay always have one of their own. */
     public AutoCloseable start(CyxConfig config, ProcessContext context) throws Exception {
+        StartAttempts attempts = new StartAttempts(name(config), () -> startOnce(config, context));
+        return attempts.run(context.startup());
+    }
+
+    private AutoCloseable startOnce(CyxConfig config, ProcessContext context) throws Exception {
         return switch (this) {
             case BROKER, RELAY ->
                     throw new IllegalArgumentException("a " + command() + " has its own process");
             case PLACEMENT -> PlacementRole.start(config, context);
-            case NODE -> NodeRole.start(config, context);
+            case NODE -> {
+                try (var _ = context.startup().reportRecovery(name(config))) {
+                    yield NodeRole.start(config, context);
+                }
+            }
             case REPAIR -> RepairRole.start(config, context);
             case GATEWAY -> GatewayRole.start(config, context);
             case CONSOLE -> ConsoleRole.start(config, context);

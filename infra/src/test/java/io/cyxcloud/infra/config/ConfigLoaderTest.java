@@ -22,7 +22,7 @@ class ConfigLoaderTest {
         CyxConfig config = new ConfigLoader().load();
         assertThat(config.gateway().port()).isEqualTo(9000);
         assertThat(config.ingest().chunkSize()).isEqualTo(new ByteSize(0));
-        assertThat(config.kafka().waitMax()).isEqualTo(Duration.ofSeconds(60));
+        assertThat(config.kafka().waitMax()).isEqualTo(Duration.ofMinutes(5));
         assertThat(config.kafka().properties()).isEmpty();
     }
 

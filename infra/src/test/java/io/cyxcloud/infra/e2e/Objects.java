@@ -53,6 +53,10 @@ final class Objects implements AutoCloseable {
                         .build();
     }
 
+    S3AsyncClient client() {
+        return s3;
+    }
+
     boolean isListenedTo() {
         return TestCluster.listens(port);
     }

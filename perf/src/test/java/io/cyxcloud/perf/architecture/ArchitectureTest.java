@@ -1,15 +1,22 @@
 package io.cyxcloud.perf.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** The arrows between modules and the borders inside them, over all production classes. */
@@ -90,6 +97,24 @@ class ArchitectureTest {
                         ALL,
                         List.of("org.rocksdb.."),
                         List.of("io.cyxcloud..disk..", "io.cyxcloud..streams..")));
+    }
+
+    /** Code that must survive a power cut writes through {@code DurableFiles}. */
+    @Test
+    void onlyListedClassesWriteFilesDirectly() {
+        // pid, role and metrics files are written at every start; documents can be generated again
+        String disposable = "ChildProcess|DevCluster|ProcessMonitor|ManualCommand|SimulateCommand";
+        String syncedAfterwards = "Salvage|ReconcileCommand";
+        String writes = "write|writeString|move|copy|newOutputStream|newBufferedWriter";
+        noClasses()
+                .that()
+                .resideOutsideOfPackage(PERF)
+                .and()
+                .haveNameNotMatching(
+                        ".*\\.(DurableFiles|" + disposable + "|" + syncedAfterwards + ")")
+                .should()
+                .callMethodWhere(target(owner(type(Files.class))).and(target(nameMatching(writes))))
+                .check(CLASSES);
     }
 
     @TestFactory

@@ -34,9 +34,6 @@ public final class QueryServer implements AutoCloseable {
     static final Duration DEADLINE_MAX = Duration.ofSeconds(60);
     private static final int STREAMS_PER_CONNECTION_MAX = 1_024;
 
-    /** On a machine that starts a whole cluster at once. */
-    private static final Duration START_MAX = Duration.ofSeconds(60);
-
     private static final Duration STOP_MAX = Duration.ofSeconds(10);
     private static final Set<String> ROLES =
             Set.of("gateway", "repair", "node", "operator", "placement");
@@ -62,11 +59,8 @@ public final class QueryServer implements AutoCloseable {
         this.server =
                 vertx.createHttpServer(options(this.tls.server())).requestHandler(this::handle);
         try {
-            server.listen(bind.port(), bind.host())
-                    .toCompletionStage()
-                    .toCompletableFuture()
-                    .get(START_MAX.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException e) {
+            server.listen(bind.port(), bind.host()).toCompletionStage().toCompletableFuture().get();
+        } catch (ExecutionException e) {
             var _ = vertx.close();
             throw new IllegalStateException(
                     "the query server cannot listen on " + bind + ": " + e.getMessage(), e);

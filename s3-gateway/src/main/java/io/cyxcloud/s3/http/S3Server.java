@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /** Listens on as many event loops as there are processors. Thread-safe. */
 public final class S3Server implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(S3Server.class);
-    private static final int START_SECONDS_MAX = 30;
+
     private static final int EVENT_LOOPS_MAX = 8;
     private static final long TLS_POLL_MS = 2_000;
 
@@ -88,11 +88,10 @@ public final class S3Server implements AutoCloseable {
                             new DeploymentOptions().setInstances(eventLoops))
                     .toCompletionStage()
                     .toCompletableFuture()
-                    .get(START_SECONDS_MAX, TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException e) {
+                    .get();
+        } catch (ExecutionException e) {
             server.close();
-            Throwable cause =
-                    e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e;
+            Throwable cause = e.getCause() != null ? e.getCause() : e;
             throw new UncheckedIOException(
                     new IOException(
                             "cannot listen on %s:%d: %s".formatted(host, port, cause.getMessage()),
