@@ -137,6 +137,22 @@ class GatewayHttp2IT {
         assertThat(part.body()).isEqualTo(Arrays.copyOfRange(body, 70_000, 2_000_001));
     }
 
+    @Test
+    void aDeleteWithoutContentLengthSucceedsOnlyWithoutABody() throws Exception {
+        URI url =
+                presigner
+                        .presignDeleteObject(p ->
+                                p.signatureDuration(VALID)
+                                        .deleteObjectRequest(o -> o.bucket(BUCKET).key("k")))
+                        .url()
+                        .toURI();
+        var unannounced = BodyPublishers.fromPublisher(BodyPublishers.ofString("x"));
+        expect(400, HttpRequest.newBuilder(url).method("DELETE", unannounced).build());
+        expect(200, get().build());
+        expect(204, HttpRequest.newBuilder(url).DELETE().build());
+        expect(404, get().build());
+    }
+
     /** The socket's buffer is full and empty again all the time: no stream may be forgotten. */
     @Test
     void manyLargeReadsGetOnTogether() {

@@ -20,6 +20,7 @@ import io.cyxcloud.s3.core.api.S3Api;
 import io.cyxcloud.s3.core.form.PostSignature;
 import io.cyxcloud.s3.core.website.WebsiteGrammar;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
@@ -186,10 +187,17 @@ public final class S3Dispatcher {
                         quotas,
                         notes);
         admit(call, operation);
-        request.api().checkHeaders(head.headers(), body.lengthBytes());
+        request.api().checkHeaders(head.headers(), bodyBytesMin(request, body));
         Reply reply = handled(call, operation, handler);
         forgetChanged(call, operation);
         return reply;
+    }
+
+    /** Chunked and HTTP/2 bodies have no Content-Length, so only a read can detect them. */
+    private static long bodyBytesMin(ApiRequest request, RequestBody body) throws IOException {
+        return request.api().rejectsBody() && body.showsItsEnd()
+                ? body.read(ByteBuffer.allocate(1))
+                : body.lengthBytes();
     }
 
     /** Refuses a sender before anything is done: the handlers' own look-ups come too late. */

@@ -66,7 +66,7 @@ public record ApiOperation(
     /**
      * Rejects headers that the handler would drop, and a body if the operation has none.
      *
-     * @param bodyBytes Content-Length; negative if there is none
+     * @param bodyBytes a lower bound of the body's length; negative if it is unknown
      * @throws io.cyxcloud.s3.core.S3Exception NotImplemented, InvalidArgument, UnexpectedContent
      */
     public void checkHeaders(Headers headers, long bodyBytes) {
@@ -78,9 +78,14 @@ public record ApiOperation(
                 throw Member.notImplemented(header, "is not implemented for " + name + ".");
             }
         }
-        if (bodyBytes > 0 && !route.isRead() && members.find("content-md5") == null) {
+        if (bodyBytes > 0 && rejectsBody()) {
             throw S3Error.UNEXPECTED_CONTENT.failure(name + " does not accept a request body.");
         }
+    }
+
+    /** Whether this is a write that has no request body. */
+    public boolean rejectsBody() {
+        return !route.isRead() && members.find("content-md5") == null;
     }
 
     private boolean mustBeDefined(String header) {
