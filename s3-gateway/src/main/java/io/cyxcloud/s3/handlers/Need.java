@@ -48,6 +48,11 @@ record Need(
         return new Need(action, key, version, ofTarget, true, prefix, tags);
     }
 
+    /** A copy for which policies see {@code versionId} as {@code s3:VersionId}. */
+    Need withVersion(String versionId) {
+        return new Need(action, key, versionId, ofTarget, onceFound, prefix, tags);
+    }
+
     /** The same of an object that has these tags. */
     Need found(Map<String, String> itsTags) {
         return new Need(action, key, version, ofTarget, onceFound, prefix, itsTags);

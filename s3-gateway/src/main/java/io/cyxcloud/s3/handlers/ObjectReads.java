@@ -41,9 +41,10 @@ final class ObjectReads {
                                 call, call.bucket(), call.key(), asOf.getAsLong())
                         : VersionParameter.find(
                                 call, call.bucket(), call.key(), VersionParameter.of(call.query()));
-        call.requireFound(found.row().version(), asOf.isPresent());
-        for (Map<String, String> tags : found.latestTags()) {
-            call.requireFound(found.row().version().withTags(tags), true);
+        if (asOf.isPresent()) {
+            call.requireFoundAsOf(found);
+        } else {
+            call.requireFound(found.row().version());
         }
         return found;
     }

@@ -36,7 +36,7 @@ final class ObjectTags implements OperationHandler {
         VersionName version = VersionParameter.of(call.query());
         ObjectRow tagged = backend.metadata().find(call.bucket(), call.key(), version).row();
         if (tagged != null) {
-            call.requireFound(tagged.version(), false);
+            call.requireFound(tagged.version());
         }
         return new Reply.Empty(
                 status,

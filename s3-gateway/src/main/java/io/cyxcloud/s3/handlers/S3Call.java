@@ -139,32 +139,50 @@ record S3Call(
      * Refuses what the sender may not do with an object that was found, by its own access list and
      * its tags.
      *
-     * @param past whether it is what the object was at a time
      * @throws io.cyxcloud.s3.core.S3Exception AccessDenied
      */
-    void requireFound(ObjectVersion found, boolean past) {
-        requireFound(found.acl(), found.tags(), past);
+    void requireFound(ObjectVersion found) {
+        requireFound(found.acl(), found.tags());
+    }
+
+    /**
+     * Authorizes an as-of read with the object's past and latest tags, each with and without its
+     * version id, so that a time cannot bypass a Deny on tags or on {@code s3:VersionId}.
+     *
+     * @throws io.cyxcloud.s3.core.S3Exception AccessDenied
+     */
+    void requireFoundAsOf(VersionParameter.Found found) {
+        BucketRow row = resolved(bucketName(), EXPECTED_OWNER, needs);
+        String versionId = found.row().name().text();
+        List<Need> both =
+                needs.stream()
+                        .flatMap(need -> Stream.of(need, need.withVersion(versionId)))
+                        .toList();
+        AccessList acl = found.row().version().acl();
+        if (!tagSets(found).allMatch(tags -> access.allowsOnceFound(row, both, acl, tags, true))) {
+            throw S3Error.ACCESS_DENIED.failure();
+        }
+    }
+
+    private static Stream<Map<String, String>> tagSets(VersionParameter.Found found) {
+        return Stream.concat(Stream.of(found.row().version().tags()), found.latestTags().stream());
     }
 
     /** Whether the sender may also perform {@code action} on the object that was found. */
     boolean allows(Action action, VersionParameter.Found found) {
         BucketRow row = resolved(bucketName(), EXPECTED_OWNER, needs);
         Need need = Need.onObject(action, key(), query().first("versionId"));
-        return access.allows(
-                row,
-                Stream.concat(Stream.of(found.row().version().tags()), found.latestTags().stream())
-                        .map(need::found)
-                        .toList());
+        return access.allows(row, tagSets(found).map(need::found).toList());
     }
 
-    /** Like {@link #requireFound(ObjectVersion, boolean)}, for an upload. */
+    /** Like {@link #requireFound(ObjectVersion)}, for an upload. */
     void requireFound(ObjectTemplate upload) {
-        requireFound(upload.acl(), Map.of(), false);
+        requireFound(upload.acl(), Map.of());
     }
 
-    private void requireFound(@Nullable AccessList list, Map<String, String> tags, boolean past) {
+    private void requireFound(@Nullable AccessList list, Map<String, String> tags) {
         BucketRow row = resolved(bucketName(), EXPECTED_OWNER, needs);
-        if (!access.allowsOnceFound(row, needs, list, tags, past)) {
+        if (!access.allowsOnceFound(row, needs, list, tags, false)) {
             throw S3Error.ACCESS_DENIED.failure();
         }
     }
