@@ -151,7 +151,8 @@ final class ChunkProcessor
             return false; // a reconciliation restarts this task
         }
         // a broker's clock that jumped ahead must not end every horizon at once
-        view.open().write(() -> sweep.step(Math.min(folded.timeMs(), nowMs)));
+        long logMs = Math.min(folded.timeMs(), nowMs);
+        view.open().write(() -> sweep.step(logMs, folded.isCurrent(nowMs)));
         return tables.mayHaveDue(folded.timeMs());
     }
 

@@ -2,6 +2,7 @@ package io.cyxcloud.placement.streams;
 
 import io.cyxcloud.events.chunk.StreamEvent.ObjectsFolded;
 import io.cyxcloud.events.state.FoldedRow;
+import io.cyxcloud.placement.core.time.PartitionClock;
 
 /**
  * How far the object partitions say they are, as one chunk partition knows it. For the task's
@@ -10,10 +11,11 @@ import io.cyxcloud.events.state.FoldedRow;
 final class FoldedObjects {
     private final ChunkTables tables;
     private long timeMs;
+    private long highestMs;
 
     FoldedObjects(ChunkTables tables) {
         this.tables = tables;
-        this.timeMs = lowest();
+        load();
     }
 
     /** Every reference older than this is folded here, of every partition; 0: not known. */
@@ -21,22 +23,36 @@ final class FoldedObjects {
         return timeMs;
     }
 
+    /**
+     * Returns whether every watermark is close to a wall-clock time, Unix ms. Otherwise a rebuild
+     * may be passing a period in which log time was ahead. Commits that follow the correction are
+     * then not folded yet, although the watermarks have passed their leases.
+     */
+    boolean isCurrent(long nowMs) {
+        if (nowMs == Long.MAX_VALUE) {
+            return true; // an offline replay has no clock, and deletes no shard
+        }
+        return PartitionClock.agree(nowMs, timeMs) && PartitionClock.agree(nowMs, highestMs);
+    }
+
     void apply(ObjectsFolded said) {
         FoldedRow before = tables.folded(said.partition());
         // A watermark decreases after a confirmed backward jump. A lower one only delays deletion.
         if (before == null || before.upToMs() != said.upToMs()) {
             tables.putFolded(said.partition(), new FoldedRow(said.partitionCount(), said.upToMs()));
-            timeMs = lowest();
+            load();
         }
     }
 
-    private long lowest() {
+    private void load() {
         FoldedRow first = tables.folded(0);
-        long lowest = first == null ? 0 : first.upToMs();
+        timeMs = first == null ? 0 : first.upToMs();
+        highestMs = timeMs;
         for (int partition = 1; first != null && partition < first.partitionCount(); partition++) {
             FoldedRow row = tables.folded(partition);
-            lowest = Math.min(lowest, row == null ? 0 : row.upToMs());
+            long upToMs = row == null ? 0 : row.upToMs();
+            timeMs = Math.min(timeMs, upToMs);
+            highestMs = Math.max(highestMs, upToMs);
         }
-        return lowest;
     }
 }

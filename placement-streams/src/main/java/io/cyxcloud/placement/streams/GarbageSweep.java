@@ -7,6 +7,7 @@ import io.cyxcloud.events.node.NodeCommand.DeleteShards;
 import io.cyxcloud.events.state.ChunkRow;
 import io.cyxcloud.events.state.ChunkShape;
 import io.cyxcloud.events.state.ShardHolder;
+import io.cyxcloud.events.state.StreamPhase;
 import io.cyxcloud.events.state.StreamRow;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
@@ -63,8 +64,10 @@ final class GarbageSweep {
      * Takes one step.
      *
      * @param nowMs the log's time; 0 when it is not known
+     * @param leasesAreFinal whether a stream whose lease has ended can no longer get a reference;
+     *     if false, its deletion is postponed
      */
-    void step(long nowMs) {
+    void step(long nowMs, boolean leasesAreFinal) {
         if (nowMs <= 0) {
             return;
         }
@@ -72,21 +75,25 @@ final class GarbageSweep {
         for (StreamId stream : tables.due(nowMs, STREAMS_PER_STEP_MAX)) {
             StreamRow row = tables.stream(stream);
             if (row != null && budget > 0) {
-                tables.replace(stream, row, look(stream, row, nowMs));
+                tables.replace(stream, row, look(stream, row, nowMs, leasesAreFinal));
             }
         }
         deletes.forEach((node, shards) -> send(node, shards, nowMs));
         deletes.clear();
     }
 
-    private @Nullable StreamRow look(StreamId stream, StreamRow row, long nowMs) {
+    private @Nullable StreamRow look(
+            StreamId stream, StreamRow row, long nowMs, boolean leasesAreFinal) {
         return switch (StreamFold.due(row, nowMs, limits)) {
             case NOTHING -> StreamFold.looked(row, nowMs, limits);
             case CHECK -> {
                 long againMs = check(stream, row, nowMs);
                 yield StreamFold.checkedUpTo(row, nowMs, againMs, limits);
             }
-            case WALK -> walk(stream, row, nowMs);
+            case WALK ->
+                    !leasesAreFinal && row.phase() == StreamPhase.KEPT && row.sources().isEmpty()
+                            ? row.withDue(nowMs + limits.resendAfterMs())
+                            : walk(stream, row, nowMs);
             case FORGET -> tables.hasChunks(stream) ? StreamFold.turnedUp(row, 0, nowMs) : null;
         };
     }

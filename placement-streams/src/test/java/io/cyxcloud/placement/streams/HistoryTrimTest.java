@@ -10,7 +10,9 @@ import io.cyxcloud.events.node.NodeCommand.DeleteShards;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
+import io.cyxcloud.events.object.ObjectCommand.ConfirmTime;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
+import io.cyxcloud.events.object.ObjectCommand.NoteTime;
 import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition.Always;
@@ -141,6 +143,30 @@ final class HistoryTrimTest {
         trim(0);
 
         assertThat(deleted()).containsExactlyInAnyOrder(stream(2), stream(4));
+    }
+
+    @Test
+    void aRebuildThatPassesACorrectedClockJumpDeletesNoLiveStream() {
+        long dayMs = 86_400_000;
+        long writtenMs = nowMs;
+        place(1); // placements are folded ahead of the commands
+        place(2); // never committed
+        commands.append(new NoteTime(Given.command(++commandCount)), writtenMs + 365 * dayMs);
+        nowMs = writtenMs + 30 * dayMs;
+        assertThat(deleted()).as("while the wrong time is in the future").isEmpty();
+        nowMs = writtenMs + 400 * dayMs;
+        assertThat(deleted()).as("after the wrong time has passed").isEmpty();
+
+        nowMs = writtenMs;
+        confirmTime();
+        restore("key", 1, 0);
+        nowMs = writtenMs + 400 * dayMs;
+        confirmTime();
+        assertThat(deleted()).containsExactly(stream(2));
+    }
+
+    private void confirmTime() {
+        commands.append(new ConfirmTime(Given.command(++commandCount), nowMs), nowMs);
     }
 
     private static StreamId stream(int number) {
