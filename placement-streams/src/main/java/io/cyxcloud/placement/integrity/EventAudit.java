@@ -24,12 +24,21 @@ public final class EventAudit implements AutoCloseable {
     /** Offsets read at first from the end of a partition; transaction markers take some. */
     private static final long LOOK_BACK = 64;
 
+    /**
+     * Bounds the aborted events of a deposed instance: many times what it buffers of a partition.
+     */
+    private static final long ABORTED_MAX = 8_192;
+
     private final RecordCursor events;
     private final RecordCursor commands;
 
     public EventAudit(KafkaAccess kafka) {
-        events = new RecordCursor(kafka);
-        commands = new RecordCursor(kafka);
+        this(new RecordCursor(kafka), new RecordCursor(kafka));
+    }
+
+    EventAudit(RecordCursor events, RecordCursor commands) {
+        this.events = events;
+        this.commands = commands;
     }
 
     /**
@@ -68,7 +77,7 @@ public final class EventAudit implements AutoCloseable {
             }
             present |= source(event) == emitted;
         }
-        return present
+        return present || precedes(from, emitted)
                 ? Optional.empty()
                 : Optional.of(
                         "%s lacks the events of the command at offset %d"
@@ -101,6 +110,18 @@ public final class EventAudit implements AutoCloseable {
         try (commands) {
             events.close();
         }
+    }
+
+    /**
+     * Returns whether a command has an event shortly before an offset. An instance that resumes
+     * after a pause appends aborted events of older commands, so events are not always in order.
+     */
+    private boolean precedes(long offset, long command) {
+        var event = next(Math.max(0, offset - ABORTED_MAX));
+        while (event != null && event.offset() < offset && source(event) != command) {
+            event = next(event.offset() + 1);
+        }
+        return event != null && source(event) == command;
     }
 
     /** Takes the events' end first, so that the commands' end covers all of them. */

@@ -6,8 +6,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -24,20 +24,24 @@ final class RecordCursor implements AutoCloseable {
     /** A fetch that waits at the end of one partition delays the first fetch of the next. */
     private static final int FETCH_WAIT_MS = 1;
 
-    private final KafkaConsumer<byte[], byte[]> consumer;
+    private final Consumer<byte[], byte[]> consumer;
     private final Deque<ConsumerRecord<byte[], byte[]>> fetched = new ArrayDeque<>();
     private TopicPartition partition = new TopicPartition("", 0);
     private long end;
     private long requested;
 
     RecordCursor(KafkaAccess kafka) {
-        consumer =
+        this(
                 kafka.prompt()
                         .reader(
                                 Map.of(
                                         "isolation.level", "read_uncommitted",
                                         "auto.offset.reset", "none",
-                                        "fetch.max.wait.ms", FETCH_WAIT_MS));
+                                        "fetch.max.wait.ms", FETCH_WAIT_MS)));
+    }
+
+    RecordCursor(Consumer<byte[], byte[]> consumer) {
+        this.consumer = consumer;
     }
 
     /** Selects a partition, and returns its end offset. The cursor reads no further than that. */
