@@ -6,9 +6,14 @@ import static io.cyxcloud.infra.e2e.FullCluster.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cyxcloud.events.access.AccessRecord;
+import io.cyxcloud.events.log.EventTail;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.shardstore.disk.SpaceReserve;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,6 +71,8 @@ final class FullFileSystemIT {
                 Files.delete(filler);
                 nearlyFullBroker(data, filler, objects, keys);
                 completelyFullBroker(filler, objects, keys);
+                exhaustedReserve(cluster, filler, objects, keys);
+                writesResume(cluster, filler, objects);
                 for (String key : keys) {
                     assertThat(objects.get(key)).as(key).isEqualTo(Objects.content(key, SIZE));
                 }
@@ -164,9 +171,52 @@ final class FullFileSystemIT {
                 () -> assertThat(objects.get(key)).isEqualTo(Objects.content(key, SIZE)));
         eventually("deletes on a completely full disk", () -> objects.delete(key));
         assertFull(Objects.refusal(() -> objects.put("small", 10)), "metadata log");
+    }
 
+    /** Another program takes the released reserves too, until Kafka halts. */
+    private static void exhaustedReserve(
+            TestCluster cluster, Path filler, Objects objects, List<String> keys)
+            throws IOException {
+        long pid = cluster.roles().pid("broker");
+        eventually(
+                "the broker halts",
+                () -> {
+                    fillCompletely(filler);
+                    assertThat(cluster.roles().pid("broker")).isNotEqualTo(pid);
+                });
+        try (FileChannel file = FileChannel.open(filler, StandardOpenOption.WRITE)) {
+            file.truncate(file.size() - 16 * MIB);
+        }
+        String key = keys.getFirst();
+        eventually(
+                "the broker returns by itself",
+                () -> assertThat(objects.get(key)).isEqualTo(Objects.content(key, SIZE)));
+    }
+
+    private static void writesResume(TestCluster cluster, Path filler, Objects objects)
+            throws IOException {
+        assertFull(Objects.refusal(() -> objects.put("not-logged", 10)), "metadata log");
         Files.delete(filler);
-        eventually("writes when space is back", () -> objects.put("last", SIZE));
+        eventually("writes when space is back", () -> objects.put("after-recovery", SIZE));
+        eventually(
+                "the access log resumes",
+                () ->
+                        assertThat(accessLog(cluster))
+                                .contains("after-recovery")
+                                .doesNotContain("not-logged"));
+    }
+
+    private static String accessLog(TestCluster cluster) {
+        KafkaAccess kafka = KafkaAccess.of(cluster.roles().ports().bootstrapServers());
+        StringBuilder records = new StringBuilder();
+        EventTail<AccessRecord> tail =
+                new EventTail<>(kafka, Topics.ACCESS_LOG, EventTail.From.BEGINNING);
+        try {
+            tail.drain((_, _, request) -> records.append(request));
+        } finally {
+            tail.closeIdle();
+        }
+        return records.toString();
     }
 
     private static void leaveFree(Path filler, int mib) throws IOException {
