@@ -2,6 +2,7 @@ package io.cyxcloud.infra.reconcile;
 
 import static io.cyxcloud.placement.PlacementService.APPLICATION_ID;
 
+import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.integrity.IntegrityEvent;
 import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileFinished;
 import io.cyxcloud.events.integrity.IntegrityEvent.ReconcileStarted;
@@ -20,14 +21,18 @@ import io.cyxcloud.infra.broker.ServedTopics;
 import io.cyxcloud.infra.broker.TopicDefinition;
 import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.placement.integrity.DerivedTopics;
+import io.cyxcloud.placement.integrity.LostPlacements;
+import io.cyxcloud.placement.streams.PlacementTopology;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -40,7 +45,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
  * Makes all metadata a function of the log again, after the log lost records.
  *
  * <p>It pauses the metadata instances, replaces the derived topics and changelogs with empty ones,
- * and lets the instances fold the source topics from their beginning. It changes no source topic
+ * and lets the instances fold the source topics from their beginning. It deletes no source record
  * and no shard, so it can be repeated after an interruption at any step. Blocking; for one thread.
  */
 public final class LogReconciliation implements AutoCloseable {
@@ -84,6 +89,7 @@ public final class LogReconciliation implements AutoCloseable {
         if (state().generation() != generation) {
             throw new OperatorException("another 'cyxcloud log reconcile' has taken over");
         }
+        restorePlacements();
         progress.accept("replacing the derived topics");
         replaceDerivedTopics();
         append(new ReconcileFinished(generation, System.currentTimeMillis()));
@@ -112,6 +118,28 @@ public final class LogReconciliation implements AutoCloseable {
     @Override
     public void close() {
         admin.close(Duration.ofSeconds(1));
+    }
+
+    /**
+     * The chunk changelog may be the last record of some placements, and is about to be deleted.
+     */
+    private void restorePlacements() throws InterruptedException {
+        String changelog = DerivedTopics.changelog(APPLICATION_ID, PlacementTopology.CHUNK_STORE);
+        if (!AdminAnswers.get(admin.listTopics().names()).contains(changelog)) {
+            return; // an interrupted run has already passed this step
+        }
+        Set<TopicPartition> partitions = ServedTopics.awaitEnds(admin, List.of(changelog)).keySet();
+        for (TopicPartition partition : partitions) {
+            progress.accept("comparing " + partition + " with the placements");
+            List<ChunkPlaced> lost = LostPlacements.find(kafka, partition, partitions.size());
+            if (!lost.isEmpty()) {
+                append(
+                        Topics.PLACEMENTS,
+                        lost,
+                        placed -> RecordKeys.ofStream(placed.chunk().stream()));
+                progress.accept("restored %,d lost placements".formatted(lost.size()));
+            }
+        }
     }
 
     private void replaceDerivedTopics() throws InterruptedException {
@@ -194,8 +222,17 @@ public final class LogReconciliation implements AutoCloseable {
     }
 
     private void append(IntegrityEvent event) throws InterruptedException {
+        append(Topics.LOG_INTEGRITY, List.of(event), _ -> RecordKeys.ofText("reconcile"));
+    }
+
+    private <T> void append(Topic<T> topic, List<? extends T> events, Function<T, byte[]> key)
+            throws InterruptedException {
         try (EventLog log = new EventLog(kafka, "cyxcloud-reconcile", EventLog.Limits.PROMPT)) {
-            var _ = log.append(Topics.LOG_INTEGRITY, RecordKeys.ofText("reconcile"), event).get();
+            CompletableFuture.allOf(
+                            events.stream()
+                                    .map(event -> log.append(topic, key.apply(event), event))
+                                    .toArray(CompletableFuture<?>[]::new))
+                    .get();
         } catch (ExecutionException e) {
             throw new LogUnavailableException(String.valueOf(e.getCause()), e);
         }

@@ -12,14 +12,17 @@ import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.infra.process.FolderTree;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -48,6 +51,7 @@ class LostTailIT {
     private static final int OBJECTS = 10;
     private static final int OLD_BYTES = 100_000;
     private static final int NEW_BYTES = 110_000;
+    private static final int OTHER_BYTES = 120_000;
 
     /** Longer than any lost tail: shards that were deleted before a loss cannot come back. */
     private static final Duration HORIZON = Duration.ofSeconds(20);
@@ -141,6 +145,25 @@ class LostTailIT {
 
     @Test
     @Order(3)
+    void placementsThatOnlyTheChunkStoreHasAreRestored() throws Exception {
+        Map<Path, Long> before = files.sizes("cyx.placements");
+        long startedMs = System.currentTimeMillis();
+        try (Objects objects = objects()) {
+            putAll(objects, OTHER_BYTES);
+        }
+        await("the chunk folds to commit")
+                .until(() -> chunksWithEvents(startedMs).size() >= OBJECTS);
+        cluster.roles().stop("broker");
+        files.truncate(before);
+        cluster.roles().start("broker");
+
+        assertThat(awaitAlert()).contains("cyx.placements");
+        assertThat(reconcile()).contains("lost placements");
+        assertAllHave(OTHER_BYTES);
+    }
+
+    @Test
+    @Order(4)
     void aChangelogWithoutItsLastCommitMarkerDoesNotBlockStartup() throws Exception {
         try (Objects objects = objects()) {
             putAll(objects, NEW_BYTES);
@@ -155,10 +178,10 @@ class LostTailIT {
     }
 
     @Test
-    @Order(4)
+    @Order(5)
     void anInterruptedReconciliationIsFinishedAtStartupAndDeletionResumes() throws Exception {
         try (EventLog log = new EventLog(kafka(), "test", EventLog.Limits.PROMPT)) {
-            log.append(Topics.LOG_INTEGRITY, RecordKeys.ofText("test"), new ReconcileStarted(3, 0))
+            log.append(Topics.LOG_INTEGRITY, RecordKeys.ofText("test"), new ReconcileStarted(4, 0))
                     .get();
         }
         cluster.close();
@@ -201,19 +224,39 @@ class LostTailIT {
         await("object events").until(() -> timestamps(Topics.OBJECT_EVENTS).size() >= count);
     }
 
+    /** Returns the chunks that were placed since a time and have a committed chunk event. */
+    private Set<ChunkId> chunksWithEvents(long sinceMs) {
+        Set<ChunkId> placed = new HashSet<>();
+        read(
+                Topics.PLACEMENTS,
+                (_, timestampMs, event) -> {
+                    if (timestampMs >= sinceMs) {
+                        placed.add(event.chunk());
+                    }
+                });
+        Set<ChunkId> reported = new HashSet<>();
+        read(Topics.CHUNK_EVENTS, (_, _, event) -> reported.add(event.chunk()));
+        placed.retainAll(reported);
+        return placed;
+    }
+
     private long lastTimestampMs() {
         return timestamps(Topics.OBJECT_COMMANDS).stream().max(Long::compare).orElseThrow();
     }
 
     private List<Long> timestamps(Topic<?> topic) {
         List<Long> timestamps = new ArrayList<>();
-        EventTail<?> tail = new EventTail<>(kafka(), topic, EventTail.From.BEGINNING);
+        read(topic, (_, timestampMs, _) -> timestamps.add(timestampMs));
+        return timestamps;
+    }
+
+    private <T> void read(Topic<T> topic, EventTail.Sink<T> sink) {
+        EventTail<T> tail = new EventTail<>(kafka(), topic, EventTail.From.BEGINNING);
         try {
-            tail.drain((_, timestampMs, _) -> timestamps.add(timestampMs));
+            tail.drain(sink);
         } finally {
             tail.closeIdle();
         }
-        return timestamps;
     }
 
     private static void putAll(Objects objects, int sizeBytes) {

@@ -26,12 +26,17 @@ public final class DerivedTopics {
 
     private DerivedTopics() {}
 
+    /** Returns the name that Kafka Streams gives to a store's changelog. */
+    public static String changelog(String applicationId, String store) {
+        return applicationId + "-" + store + "-changelog";
+    }
+
     /** Returns the names of the event topics, the stream events and the changelogs. */
     public static List<String> names(String applicationId) {
         return Stream.of(
                         COMMANDS_BY_EVENTS.keySet().stream(),
                         Stream.of(Topics.STREAM_EVENTS.name()),
-                        STORES.stream().map(store -> applicationId + "-" + store + "-changelog"))
+                        STORES.stream().map(store -> changelog(applicationId, store)))
                 .flatMap(names -> names)
                 .sorted()
                 .toList();

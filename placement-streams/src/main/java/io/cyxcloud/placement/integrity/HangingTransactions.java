@@ -2,7 +2,10 @@ package io.cyxcloud.placement.integrity;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.Admin;
@@ -19,24 +22,40 @@ import org.apache.kafka.common.TopicPartition;
  * a state store, would wait for ever.
  */
 final class HangingTransactions {
-    private HangingTransactions() {}
+    private static final String TRANSACTIONS_TOPIC = "__transaction_state";
+
+    private final Admin admin;
+    private final Map<TopicPartition, List<ProducerState>> suspects = new HashMap<>();
+
+    HangingTransactions(Admin admin) {
+        this.admin = admin;
+    }
 
     /**
-     * Aborts the hanging transactions of a partition. Blocking.
+     * Aborts the transactions of a partition that were hanging at the previous call too. Blocking;
+     * for one thread, which must leave seconds between two calls for a partition.
      *
      * <p>A coordinator lists a partition from before a transaction's first record there until after
-     * its marker. So a transaction that is open both before and after the coordinator was found not
-     * to list it has lost its marker or its coordinator's record of it.
+     * its marker. So a transaction that stays open while no coordinator lists it has lost its
+     * marker or its coordinator's record of it. One observation is not enough, because a
+     * transaction is also unlisted while its coordinator moves to another broker.
      *
      * @return the first offset of each transaction that was aborted
      * @throws ExecutionException if the brokers do not respond or deny a request
      */
-    static List<Long> abort(Admin admin, TopicPartition partition)
-            throws ExecutionException, InterruptedException {
+    List<Long> abort(TopicPartition partition) throws ExecutionException, InterruptedException {
+        List<ProducerState> earlier =
+                Objects.requireNonNullElse(suspects.remove(partition), List.of());
         List<Long> aborted = new ArrayList<>();
-        for (ProducerState producer : withOpenTransaction(admin, partition)) {
-            if (!isCoordinated(admin, producer.producerId(), partition)
-                    && withOpenTransaction(admin, partition).contains(producer)) {
+        for (ProducerState producer : withOpenTransaction(partition)) {
+            if (isCoordinated(producer.producerId(), partition)
+                    || !allCoordinatorsOnline()
+                    || !withOpenTransaction(partition).contains(producer)) {
+                continue;
+            }
+            if (!earlier.contains(producer)) {
+                suspects.computeIfAbsent(partition, _ -> new ArrayList<>()).add(producer);
+            } else {
                 admin.abortTransaction(
                                 new AbortTransactionSpec(
                                         partition,
@@ -51,7 +70,7 @@ final class HangingTransactions {
         return aborted;
     }
 
-    private static List<ProducerState> withOpenTransaction(Admin admin, TopicPartition partition)
+    private List<ProducerState> withOpenTransaction(TopicPartition partition)
             throws ExecutionException, InterruptedException {
         return admin
                 .describeProducers(List.of(partition))
@@ -63,7 +82,18 @@ final class HangingTransactions {
                 .toList();
     }
 
-    private static boolean isCoordinated(Admin admin, long producerId, TopicPartition partition)
+    private boolean allCoordinatorsOnline() throws ExecutionException, InterruptedException {
+        return admin
+                .describeTopics(List.of(TRANSACTIONS_TOPIC))
+                .allTopicNames()
+                .get()
+                .values()
+                .stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .allMatch(partition -> partition.leader() != null && !partition.leader().isEmpty());
+    }
+
+    private boolean isCoordinated(long producerId, TopicPartition partition)
             throws ExecutionException, InterruptedException {
         var ofProducer = new ListTransactionsOptions().filterProducerIds(List.of(producerId));
         Collection<String> ids =

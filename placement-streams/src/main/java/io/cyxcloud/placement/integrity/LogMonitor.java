@@ -40,6 +40,7 @@ public final class LogMonitor implements AutoCloseable {
     private final LogEvidence evidence;
     private final Admin admin;
     private final EventAudit audit;
+    private final HangingTransactions hanging;
     private Map<TopicPartition, Long> lastEnds = Map.of();
     private Map<TopicPartition, Long> lastStableEnds = Map.of();
     private Map<TopicPartition, RecordAnchor> lastAnchors = Map.of();
@@ -60,6 +61,7 @@ public final class LogMonitor implements AutoCloseable {
                                         "default.api.timeout.ms",
                                         2 * REQUEST_MAX_MS)));
         this.audit = new EventAudit(kafka);
+        this.hanging = new HangingTransactions(admin);
     }
 
     /**
@@ -136,7 +138,7 @@ public final class LogMonitor implements AutoCloseable {
 
     private void abortHanging(TopicPartition partition)
             throws ExecutionException, InterruptedException {
-        for (long offset : HangingTransactions.abort(admin, partition)) {
+        for (long offset : hanging.abort(partition)) {
             LOG.warn("Aborted a hanging transaction at offset {} of {}", offset, partition);
             evidence.report(
                     "%s lost the end of the transaction at offset %d".formatted(partition, offset));
