@@ -144,7 +144,7 @@ public final class PlacementService implements AutoCloseable {
             return Optional.of("metadata cannot reach the brokers");
         }
         if (owned < partitions && folds.isPaused()) {
-            return folds.problem().map(why -> "metadata cannot start: " + why);
+            return Optional.of("metadata is paused until 'cyxcloud log reconcile' has finished");
         }
         return owned >= partitions
                 ? Optional.empty()

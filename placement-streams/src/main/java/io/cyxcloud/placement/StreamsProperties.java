@@ -32,8 +32,8 @@ final class StreamsProperties {
     /** Of all threads together: what they have written and no broker has yet. */
     private static final long UNSENT_BYTES_MAX = 128L << 20;
 
-    /** Each further batch for a partition is a further request. */
-    private static final int BATCH_BYTES = 32 << 10;
+    /** Each further batch for a partition is a further request, and a further sync. */
+    private static final int BATCH_BYTES = 128 << 10;
 
     /** Of the session timeout: so many heartbeats may be lost. */
     private static final int HEARTBEATS_PER_SESSION = 6;

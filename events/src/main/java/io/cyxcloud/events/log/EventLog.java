@@ -6,6 +6,7 @@ import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -55,6 +56,12 @@ public final class EventLog implements AutoCloseable {
 
     private static final int REQUEST_TIMEOUT_MS = 5_000;
 
+    /**
+     * A request carries one batch per partition, and the broker syncs each, so this bounds group
+     * commit. Kafka's default of 16 KiB holds three commits of 4 KiB objects, or one of 16 KiB.
+     */
+    private static final int AWAITED_BATCH_BYTES = 128 << 10;
+
     private final KafkaProducer<byte[], byte[]> producer;
     private final @Nullable GroupCommit groups;
     private final RecordTimes times;
@@ -62,33 +69,36 @@ public final class EventLog implements AutoCloseable {
 
     public EventLog(KafkaAccess kafka, String clientId, Limits limits) {
         this.times = new RecordTimes(kafka);
+        Properties properties =
+                kafka.with(
+                        Map.of(
+                                "client.id",
+                                clientId,
+                                "acks",
+                                "all",
+                                "enable.idempotence",
+                                true,
+                                "linger.ms",
+                                limits.lingerMs(),
+                                // what comes meanwhile goes together in the next request
+                                "max.in.flight.requests.per.connection",
+                                1,
+                                "buffer.memory",
+                                limits.bufferBytesMax(),
+                                "max.block.ms",
+                                limits.blockMax().toMillis(),
+                                "request.timeout.ms",
+                                REQUEST_TIMEOUT_MS,
+                                "delivery.timeout.ms",
+                                (int) limits.deliveryMax().toMillis(),
+                                "compression.type",
+                                limits.awaited() ? "none" : "lz4"));
+        if (limits.awaited()) {
+            properties.putIfAbsent("batch.size", AWAITED_BATCH_BYTES);
+        }
         this.producer =
                 new KafkaProducer<>(
-                        kafka.with(
-                                Map.of(
-                                        "client.id",
-                                        clientId,
-                                        "acks",
-                                        "all",
-                                        "enable.idempotence",
-                                        true,
-                                        "linger.ms",
-                                        limits.lingerMs(),
-                                        // what comes meanwhile goes together in the next request
-                                        "max.in.flight.requests.per.connection",
-                                        1,
-                                        "buffer.memory",
-                                        limits.bufferBytesMax(),
-                                        "max.block.ms",
-                                        limits.blockMax().toMillis(),
-                                        "request.timeout.ms",
-                                        REQUEST_TIMEOUT_MS,
-                                        "delivery.timeout.ms",
-                                        (int) limits.deliveryMax().toMillis(),
-                                        "compression.type",
-                                        limits.awaited() ? "none" : "lz4")),
-                        new ByteArraySerializer(),
-                        new ByteArraySerializer());
+                        properties, new ByteArraySerializer(), new ByteArraySerializer());
         this.groups = limits.awaited() ? new GroupCommit(producer::flush) : null;
     }
 

@@ -158,7 +158,7 @@ public final class DevCluster implements AutoCloseable {
         try (BrokerLink broker = new BrokerLink(config.kafka(), startup)) {
             broker.createTopics();
         }
-        try (LogReconciliation reconciliation = new LogReconciliation(config.kafka(), LOG::info)) {
+        try (LogReconciliation reconciliation = new LogReconciliation(config.kafka(), report)) {
             if (reconciliation
                     .state()
                     .reconciling()) { // no command can finish it while we are down
