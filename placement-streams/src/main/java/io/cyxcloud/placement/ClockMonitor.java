@@ -23,6 +23,9 @@ import java.util.UUID;
  * <p>If the last broker timestamp is far from this process's time, it appends a {@code NoteTime},
  * so that a jump is detected, or found to be over, within seconds even on an idle partition.
  *
+ * <p>That includes a new partition, whose time is 0. A partition accepts any first timestamp, so it
+ * must get one at once, and not at some later moment when a broker's clock may be wrong.
+ *
  * <p>If both clocks agree on a short forward jump, it appends a {@code ConfirmTime}: a cluster that
  * was stopped overnight needs no operator. The confirmation is in the log, so a replay does not
  * depend on this class or its configuration. For one thread.
@@ -72,7 +75,7 @@ final class ClockMonitor {
     Optional<ObjectCommand> decide(PartitionClock clock, long nowMs) {
         long skewMs = Math.abs(clock.brokerMs() - nowMs);
         long jumpMs = clock.row().offsetMs();
-        if (clock.timeMs() > 0 && skewMs > (jumpMs == 0 ? IDLE_MS_MAX : SKEW_MS_MAX)) {
+        if (skewMs > (jumpMs == 0 ? IDLE_MS_MAX : SKEW_MS_MAX)) {
             return Optional.of(new NoteTime(new CommandId(UUID.randomUUID())));
         }
         return jumpMs > 0 && jumpMs <= automaticJumpMsMax

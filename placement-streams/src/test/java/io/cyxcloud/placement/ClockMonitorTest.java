@@ -17,9 +17,10 @@ class ClockMonitorTest {
     private static final PartitionClock STEADY = new PartitionClock(T0, ClockRow.STEADY);
 
     @Test
-    void leavesASteadyOrNewPartitionAlone() {
+    void leavesASteadyPartitionAloneAndStartsTheClockOfANewOne() {
         assertThat(monitor(7 * DAY).decide(STEADY, T0 + 300_000)).isEmpty();
-        assertThat(monitor(7 * DAY).decide(new PartitionClock(0, ClockRow.STEADY), T0)).isEmpty();
+        assertThat(monitor(7 * DAY).decide(new PartitionClock(0, ClockRow.STEADY), T0))
+                .containsInstanceOf(NoteTime.class);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.SchemaAdded;
 import io.cyxcloud.events.object.ObjectCommand;
+import io.cyxcloud.events.object.ObjectCommand.ConfirmTime;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.NoteTime;
 import io.cyxcloud.events.object.WriteCondition.Always;
@@ -65,8 +66,8 @@ final class ForeignProducer implements AutoCloseable {
                             Arrays.copyOf(time, time.length + 1),
                             topic.equals(Topics.SCHEMAS) ? time : schema)) {
                 RecordHeaders headers = new RecordHeaders();
-                headers.add("cyx-event-id", "a/b/c/d".getBytes(StandardCharsets.UTF_8))
-                        .add("cyx", null);
+                String id = value == null ? "a/b/c/d" : "a/0/999999/0";
+                headers.add("cyx-event-id", id.getBytes(StandardCharsets.UTF_8)).add("cyx", null);
                 sent.add(producer.send(new ProducerRecord<>(topic.name(), 0, KEY, value, headers)));
             }
             sent.add(producer.send(new ProducerRecord<>(topic.name(), 0, null, time)));
@@ -130,13 +131,28 @@ final class ForeignProducer implements AutoCloseable {
 
     /** Writes a valid command to every object partition, as stamped by a broker with this clock. */
     void stampObjectPartitions(long clockMs) throws Exception {
+        stampObjectPartitions(clockMs, noteTime());
+    }
+
+    /** Sets every object partition's log time, with a confirmation that a broker stamped then. */
+    void setLogTime(long clockMs) throws Exception {
+        ObjectCommand confirm = new ConfirmTime(new CommandId(UUID.randomUUID()), clockMs);
+        stampObjectPartitions(clockMs, AvroCodec.ofEvents(ObjectCommand.class).encode(confirm));
+    }
+
+    private void stampObjectPartitions(long clockMs, byte[] command) throws Exception {
         String topic = Topics.OBJECT_COMMANDS.name();
         try (WriterTimestamps _ = new WriterTimestamps(kafka, Topics.OBJECT_COMMANDS)) {
             for (int partition = 0; partition < producer.partitionsFor(topic).size(); partition++) {
                 RecordMetadata stored =
                         producer.send(
                                         new ProducerRecord<>(
-                                                topic, partition, clockMs, KEY, noteTime()))
+                                                topic,
+                                                partition,
+                                                clockMs,
+                                                KEY,
+                                                command,
+                                                RecordMarker.of(topic, command)))
                                 .get();
                 assertThat(stored.timestamp()).isEqualTo(clockMs);
             }

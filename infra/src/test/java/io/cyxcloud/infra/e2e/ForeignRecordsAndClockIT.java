@@ -8,6 +8,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.BucketId;
+import io.cyxcloud.infra.archive.ArchiveFolder;
+import io.cyxcloud.infra.archive.LogImport;
 import io.cyxcloud.infra.broker.RetentionBackstop;
 import io.cyxcloud.infra.broker.TestBroker;
 import io.cyxcloud.infra.quarantine.QuarantineLog;
@@ -51,8 +53,8 @@ class ForeignRecordsAndClockIT {
         try (TestCluster cluster = TestCluster.start(data());
                 Objects objects = new Objects(cluster, BUCKET);
                 ForeignProducer producer = new ForeignProducer(kafka(cluster))) {
-            // The log's last records are a month old, as after a month of downtime.
-            producer.stampObjectPartitions(System.currentTimeMillis() - MONTH_MS);
+            // Log time is a month old, as after a month of downtime.
+            producer.setLogTime(System.currentTimeMillis() - MONTH_MS);
             objects.createBucket();
             objects.put("before", SIZE);
             asOfReadsSurvive(cluster, objects, () -> null);
@@ -141,7 +143,7 @@ class ForeignRecordsAndClockIT {
         assertThat(cli(0, "log", "export", "--to", export)).contains("step 1");
         try (TestBroker other = TestBroker.start(Files.createDirectory(folder.resolve("other")))) {
             String bootstrap = other.kafka().bootstrapServers();
-            var _ = Commands.said("log", "import", "--from", export, "--bootstrap", bootstrap);
+            var _ = new LogImport(other.kafka(), new ArchiveFolder(Path.of(export)), _ -> {}).run();
             KafkaAccess imported = KafkaAccess.of(bootstrap);
             assertThat(new KafkaLastTold(imported).clusterMap().nodes()).hasSize(14);
         }
@@ -164,16 +166,10 @@ class ForeignRecordsAndClockIT {
         String into = folder.resolve("replayed-now").toString();
         ObjectMapper json = new ObjectMapper();
         long rows = 0;
-        for (JsonNode digest :
-                json.readTree(
-                        cli(
-                                0,
-                                "replay",
-                                "--to",
-                                Instant.now().toString(),
-                                "--json",
-                                "--into",
-                                into))) {
+        String now = Instant.now().toString();
+        String output = cli(0, "replay", "--to", now, "--json", "--into", into);
+        // Progress lines precede the JSON array.
+        for (JsonNode digest : json.readTree(output.substring(output.indexOf('[')))) {
             rows += objectRows(digest);
         }
         for (JsonNode digest : json.readTree(digests.toFile())) {

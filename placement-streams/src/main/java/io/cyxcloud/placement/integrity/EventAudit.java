@@ -2,10 +2,16 @@ package io.cyxcloud.placement.integrity;
 
 import static java.util.Objects.requireNonNull;
 
+import io.cyxcloud.events.codec.Decoded;
+import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.topic.Topic;
+import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.streams.EventIds;
 import io.cyxcloud.placement.streams.LogEvidence;
 import io.cyxcloud.placement.streams.RecordAnchor;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -31,6 +37,7 @@ public final class EventAudit implements AutoCloseable {
 
     private final RecordCursor events;
     private final RecordCursor commands;
+    private final Map<String, RecordDecoder<?>> decoders = new HashMap<>();
 
     public EventAudit(KafkaAccess kafka) {
         this(new RecordCursor(kafka), new RecordCursor(kafka));
@@ -39,6 +46,11 @@ public final class EventAudit implements AutoCloseable {
     EventAudit(RecordCursor events, RecordCursor commands) {
         this.events = events;
         this.commands = commands;
+        for (Topic<?> topic : Topics.ALL) {
+            if (DerivedTopics.COMMANDS_BY_EVENTS.containsKey(topic.name())) {
+                decoders.put(topic.name(), RecordDecoder.strict(topic));
+            }
+        }
     }
 
     /**
@@ -133,13 +145,18 @@ public final class EventAudit implements AutoCloseable {
         return end;
     }
 
-    /** Returns the first event at or after an offset. Foreign records name no command. */
+    /** Returns the first event at or after an offset. Foreign records are not events. */
     private @Nullable ConsumerRecord<byte[], byte[]> next(long offset) {
         ConsumerRecord<byte[], byte[]> record = events.from(offset);
-        while (record != null && source(record) < 0) {
+        while (record != null && (source(record) < 0 || isForeign(record))) {
             record = events.from(record.offset() + 1);
         }
         return record;
+    }
+
+    private boolean isForeign(ConsumerRecord<byte[], byte[]> record) {
+        RecordDecoder<?> decoder = requireNonNull(decoders.get(record.topic()));
+        return decoder.classify(record) instanceof Decoded.Foreign;
     }
 
     private boolean isOrphan(ConsumerRecord<byte[], byte[]> event) {

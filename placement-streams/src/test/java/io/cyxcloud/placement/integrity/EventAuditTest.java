@@ -3,6 +3,7 @@ package io.cyxcloud.placement.integrity;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.topic.Topics;
 import java.time.Duration;
 import java.util.List;
@@ -57,6 +58,7 @@ final class EventAuditTest {
                                         partition.topic(), 0, offset, new byte[0], new byte[0]);
                         String id = COMMANDS.topic() + "/0/" + sources[offset] + "/0";
                         record.headers().add("cyx-event-id", id.getBytes(UTF_8));
+                        RecordMarker.add(record.headers(), record.topic(), record.value());
                         return new ConsumerRecords<>(Map.of(partition, List.of(record)), Map.of());
                     }
                 };
