@@ -87,7 +87,11 @@ class AsOfModelTest {
             FoundVersion found = metadata.findAsOf(Given.BUCKET, "k1", timeMs);
             run(placement, metadata, 100);
             assertThat(metadata.listAsOf(query("", "", ""), timeMs)).isEqualTo(first);
-            assertThat(metadata.findAsOf(Given.BUCKET, "k1", timeMs)).isEqualTo(found);
+            // the latest tags are the present's, and serve only to authorize the read
+            assertThat(metadata.findAsOf(Given.BUCKET, "k1", timeMs))
+                    .usingRecursiveComparison()
+                    .ignoringFields("latestTags")
+                    .isEqualTo(found);
         }
     }
 
