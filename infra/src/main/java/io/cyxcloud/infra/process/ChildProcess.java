@@ -117,8 +117,23 @@ public final class ChildProcess implements AutoCloseable {
         return "-Dcyxcloud.pidFile=" + pidFile.toAbsolutePath().normalize();
     }
 
-    /** Kills every child of this process and waits for them. Call it before halting. */
-    static void killAll() {
+    /** Kills every child of this process, waits for them, and ends with this exit code. */
+    static void killAllAndHalt(int exitCode) {
+        Runnable end =
+                () -> {
+                    killAll();
+                    Runtime.getRuntime().halt(exitCode);
+                };
+        try {
+            // The children's exit releases the main thread, which must not exit with 0 first.
+            Runtime.getRuntime().addShutdownHook(new Thread(end));
+        } catch (IllegalStateException e) {
+            // the main thread has already finished its orderly stop
+        }
+        end.run();
+    }
+
+    private static void killAll() {
         var exits =
                 RUNNING.stream()
                         .map(process -> process.destroyForcibly().onExit())

@@ -32,8 +32,7 @@ public final class Signals {
                                 if (first.getAndSet(false)) {
                                     stop.run();
                                 } else {
-                                    ChildProcess.killAll();
-                                    Runtime.getRuntime().halt(130);
+                                    ChildProcess.killAllAndHalt(130);
                                 }
                                 return null;
                             });

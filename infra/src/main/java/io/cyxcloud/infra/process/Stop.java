@@ -87,7 +87,6 @@ public final class Stop {
             return;
         }
         System.err.println("cyxcloud: the stop took too long, ending");
-        ChildProcess.killAll();
-        Runtime.getRuntime().halt(1);
+        ChildProcess.killAllAndHalt(1);
     }
 }
