@@ -33,7 +33,7 @@ try {
   await page.waitForSelector('#key');
   await page.type('#key', AWS_ACCESS_KEY_ID);
   await signIn('wrong');
-  await says('not a key pair');
+  await says('not allowed to sign in');
   await signIn(AWS_SECRET_ACCESS_KEY);
 
   await page.waitForSelector('.node');

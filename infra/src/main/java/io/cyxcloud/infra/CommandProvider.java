@@ -1,10 +1,11 @@
 package io.cyxcloud.infra;
 
 /**
- * Adds a subcommand to {@code cyxcloud}. Found by {@link java.util.ServiceLoader}, so that modules
- * which nothing may import (benchmarks) can have commands.
+ * Adds a subcommand to {@code cyxcloud}. Providers are loaded with {@link java.util.ServiceLoader}, so modules that nothing may depend on, such as the benchmarks, can contribute commands.
  */
 public interface CommandProvider {
-    /** An instance of a class with picocli's {@code @Command}, with name and description. */
+    /**
+ * Returns an instance of a class whose picocli {@code @Command} has a name and a description.
+ */
     Object command();
 }

@@ -60,7 +60,9 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** The {@code cyxcloud} command. Exit codes: 0 done, 1 failed, 2 not understood. */
+/**
+ * The {@code cyxcloud} command. Exit codes: 0 for success, 1 for failure, 2 for a usage error.
+ */
 @Command(
         name = "cyxcloud",
         description = "S3-compatible, erasure-coded object store on an event log.",
@@ -113,7 +115,9 @@ public final class CyxCloud {
                     SimulateCommand.class,
                     VersionCommand.class);
 
-    /** Commands that speak of all the others. */
+    /**
+ * The commands that describe all other commands.
+ */
     private static final Set<String> WIDE = Set.of("completion", "manual");
 
     private static final int FAILED = 1;
@@ -122,14 +126,16 @@ public final class CyxCloud {
     @Option(
             names = "--verbose",
             scope = ScopeType.INHERIT,
-            description = "Show the stack of an error.")
+            description = "Print a stack trace on error.")
     private boolean verbose;
 
     public static void main(String[] arguments) {
         System.exit(commandLineFor(arguments).execute(arguments));
     }
 
-    /** With every command. */
+    /**
+ * Builds a command line with all subcommands.
+ */
     public static CommandLine commandLine() {
         List<Object> commands = new ArrayList<>(COMMANDS);
         ServiceLoader.load(CommandProvider.class)
@@ -138,9 +144,8 @@ public final class CyxCloud {
     }
 
     /**
-     * With the command that is asked for, when it is known: to read the annotations of all takes
-     * longer than most of them.
-     */
+ * Builds a command line with only the requested subcommand, if it is known. Scanning the annotations of all commands takes longer than most commands run.
+ */
     static CommandLine commandLineFor(String... arguments) {
         return COMMANDS.stream()
                 .filter(_ -> arguments.length > 0 && !WIDE.contains(arguments[0]))
@@ -163,7 +168,9 @@ public final class CyxCloud {
         return line;
     }
 
-    /** To every command that has none: those of providers may have their own. */
+    /**
+ * Adds --help to every command that lacks it. Providers' commands may define their own.
+ */
     private static void addHelp(CommandLine line) {
         CommandSpec spec = line.getCommandSpec();
         if (spec.findOption("--help") == null) {
@@ -177,7 +184,7 @@ public final class CyxCloud {
     }
 
     private static int run(ParseResult result) {
-        // `cyxcloud` and `cyxcloud topics` name no action: show what there is
+        // `cyxcloud` and `cyxcloud topics` have no action of their own, so print the usage
         ParseResult last = result;
         while (last.hasSubcommand()) {
             last = last.subcommand();
@@ -216,7 +223,7 @@ public final class CyxCloud {
         err.println(
                 "cyxcloud: "
                         + (ours ? failure.getMessage() : firstLine(failure))
-                        + (ours ? "" : " (--verbose shows more)"));
+                        + (ours ? "" : " (use --verbose for a stack trace)"));
         return FAILED;
     }
 

@@ -1,6 +1,8 @@
 package io.cyxcloud.infra;
 
-/** Something that a person has to put right. The message is one line and says what and where. */
+/**
+ * A problem that the operator must fix. The message is a single line that names the problem and its location.
+ */
 public final class OperatorException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -55,7 +55,7 @@ class CyxCloudTest {
     @Test
     void anEndpointThatIsDownIsToldAtOnce() {
         assertThat(run("ls", "--endpoint", "http://127.0.0.1:1")).isEqualTo(1);
-        assertThat(err.toString()).contains("nobody listens at http://127.0.0.1:1");
+        assertThat(err.toString()).contains("connection refused by http://127.0.0.1:1");
     }
 
     @Test
@@ -68,7 +68,7 @@ class CyxCloudTest {
     void unknownTopicsAreNamedWithTheKnownOnes() {
         assertThat(run("events", "--topic", "objects", "--bootstrap", "127.0.0.1:1")).isEqualTo(1);
         assertThat(err.toString())
-                .contains("there is no topic objects, but ")
+                .contains("unknown topic objects; available topics:")
                 .contains("object-events");
     }
 
@@ -77,7 +77,7 @@ class CyxCloudTest {
         assertThat(run("log", "verify", "--from", folder.toString())).isEqualTo(1);
         assertThat(err.toString()).contains("there is no export in " + folder);
         assertThat(run("log", "verify", "--from", "s3:///x")).isEqualTo(1);
-        assertThat(err.toString()).contains("'s3:///x' names no bucket");
+        assertThat(err.toString()).contains("'s3:///x' has no bucket name");
     }
 
     @Test

@@ -3,21 +3,19 @@ package io.cyxcloud.ingest;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 
-/** Where the bytes that were asked for go, in order. Written by one thread. */
+/**
+ * Receives the bytes of a read in order. Written by one thread.
+ */
 public interface BodySink {
     /**
-     * Takes ownership of {@code bytes} (also when it throws) and blocks while the receiver is
-     * behind.
-     *
-     * @throws IOException when the receiver is gone; the read ends with this exception
-     */
+ * Takes ownership of {@code bytes}, even on failure, and blocks while the receiver applies backpressure.
+ * @throws IOException if the receiver is gone; the read fails with this exception
+ */
     void write(ByteBuf bytes) throws IOException;
 
     /**
-     * Has a writer told, on its own thread, whenever {@link #write} waits and the receiver takes
-     * nothing for a while. Sinks whose receivers are never far behind do not tell.
-     *
-     * @param behind replaces the one before
-     */
+ * Registers a callback that runs on the writing thread whenever {@link #write} has been blocked for a while. Sinks that never block for long need not call it.
+ * @param behind replaces any previous callback
+ */
     default void whenBehind(Runnable behind) {}
 }

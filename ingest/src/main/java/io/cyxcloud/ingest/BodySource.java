@@ -3,21 +3,19 @@ package io.cyxcloud.ingest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Where the bytes of a stream come from. Read by one thread. */
+/**
+ * Supplies the bytes of a stream. Read by one thread.
+ */
 public interface BodySource {
     /**
-     * Puts at least one byte into {@code into} (which has room), blocking until there is one.
-     *
-     * @return bytes put, or -1 at the end
-     */
+ * Blocks until at least one byte is available and reads into {@code into}, which must have space remaining.
+ * @return the number of bytes read, or -1 at the end
+ */
     int read(ByteBuffer into) throws IOException;
 
     /**
-     * Has a reader told, on its own thread, whenever {@link #read} waits and nothing comes for a
-     * while: it can do without what it does not need meanwhile. Sources that wait for nobody do not
-     * tell.
-     *
-     * @param paused replaces the one before; what it throws, the read throws
-     */
+ * Registers a callback that runs on the reading thread whenever {@link #read} has been blocked for a while, so that the reader can release idle resources. Sources that never block need not call it.
+ * @param paused replaces any previous callback; its exceptions propagate from the read
+ */
     default void whenPaused(Runnable paused) {}
 }

@@ -9,32 +9,37 @@ import io.cyxcloud.events.value.StreamId;
 import java.util.List;
 import java.util.Optional;
 
-/** Where shards go and where they are. Thread-safe; calls may block. */
+/**
+ * Chooses nodes for new chunks and locates existing ones. Thread-safe; calls may block.
+ */
 public interface ChunkDirectory {
     /**
-     * The nodes for a new chunk.
-     *
-     * @throws IngestException {@code TOO_FEW_NODES} when the cluster has no k + m distinct nodes
-     *     within the class's limits
-     */
+ * Chooses the nodes for a new chunk.
+ * @throws IngestException {@code TOO_FEW_NODES} if the cluster lacks k + m distinct nodes within the storage class's limits
+ */
     ChunkTarget choose(ChunkId chunk, StorageClass storageClass);
 
     /**
-     * Where chunks are, in order of index; chunks that nothing is known of are left out.
-     * Linearizable: a chunk whose placement was acknowledged before the call is there.
-     */
+ * Returns chunk locations in index order, omitting unknown chunks. Linearizable: includes every chunk whose placement was acknowledged before the call.
+ */
     List<ChunkLocation> locate(StreamId stream, int firstChunk, int chunkCount);
 
-    /** The same where places will do that are not the newest; see {@link StreamReader#staleOk}. */
+    /**
+ * Returns a view that may return stale locations. See {@link StreamReader#staleOk}.
+ */
     default ChunkDirectory staleOk() {
         return this;
     }
 
-    /** The time by which leases are measured, Unix ms: the log's, as far as it is known. */
+    /**
+ * Returns the time used for leases in Unix ms: the best known estimate of the event log's time.
+ */
     default long leaseClockMs() {
         return System.currentTimeMillis();
     }
 
-    /** The node as the cluster map has it now. */
+    /**
+ * Returns the node's entry in the current cluster map.
+ */
     Optional<NodeInfo> node(NodeId id);
 }

@@ -4,11 +4,10 @@ import io.cyxcloud.events.value.NodeInfo;
 import java.util.List;
 
 /**
- * Where a new chunk's shards go.
- *
- * @param mapEpoch the cluster map's epoch that this was computed from
- * @param nodes k + m distinct nodes; shard i goes to node i. Some may not take shards now.
- * @param alternates further nodes, in placement order, for shards whose node does not take them
+ * The target nodes for a new chunk's shards.
+ * @param mapEpoch epoch of the cluster map used for the placement
+ * @param nodes k + m distinct nodes, where shard i goes to node i; some may not currently accept shards
+ * @param alternates fallback nodes, in placement order, for shards that their primary node does not accept
  */
 public record ChunkTarget(long mapEpoch, List<NodeInfo> nodes, List<NodeInfo> alternates) {
     public ChunkTarget {
@@ -16,12 +15,16 @@ public record ChunkTarget(long mapEpoch, List<NodeInfo> nodes, List<NodeInfo> al
         alternates = List.copyOf(alternates);
     }
 
-    /** How many of the nodes have no space. */
+    /**
+ * Returns the number of primary nodes that are full.
+ */
     public int fullCount() {
         return (int) nodes.stream().filter(NodeInfo::full).count();
     }
 
-    /** How many shards could be stored with every node that takes shards taking one. */
+    /**
+ * Returns how many shards can be stored if each accepting node, including alternates, stores one.
+ */
     public int usableCount() {
         return (int)
                 Math.min(

@@ -11,8 +11,7 @@ import io.cyxcloud.ingest.shards.Workspace;
 import io.cyxcloud.ingest.write.PipelinedWriter;
 
 /**
- * The data path of one process: a writer, a reader and inline bodies that share one budget of
- * memory. Does not own the transport, the log or the keys. Thread-safe.
+ * The data path of one process: a writer, a reader and inline bodies that share one memory budget. Does not own the transport, the log or the keys. Thread-safe.
  */
 public final class DataPath {
     private final Workspace workspace;
@@ -21,10 +20,9 @@ public final class DataPath {
     private final InlineBodies inlineBodies;
 
     /**
-     * Makes a data path.
-     *
-     * @param reporter who says so in events about shards found missing or corrupt
-     */
+ * Creates a data path.
+ * @param reporter the reporter name in events about missing or corrupt shards
+ */
     public DataPath(
             IngestConfig config,
             ChunkDirectory directory,
@@ -45,7 +43,9 @@ public final class DataPath {
         this.inlineBodies = new InlineBodies(keys);
     }
 
-    /** What a process uses that only rebuilds shards: it needs no keys. */
+    /**
+ * Creates a rebuilder for a process that only repairs shards and so needs no keys.
+ */
     public static ShardRebuilder rebuilder(
             IngestConfig config,
             ChunkDirectory directory,
@@ -68,7 +68,9 @@ public final class DataPath {
         return reader;
     }
 
-    /** What chunks say of their streams, for when metadata is lost. */
+    /**
+ * Returns the reader of the stream labels stored in chunks, used to recover lost metadata.
+ */
     public LabelReader labels() {
         return reader.labels();
     }
@@ -77,12 +79,16 @@ public final class DataPath {
         return inlineBodies;
     }
 
-    /** Bytes of the budget that nobody holds: all of them when nothing is under way. */
+    /**
+ * Returns the unreserved bytes of the memory budget. Equals the entire budget when idle.
+ */
     public long freeBytes() {
         return workspace.budget().freeBytes();
     }
 
-    /** Bytes of buffers in use by this process's data paths; 0 when nothing is under way. */
+    /**
+ * Returns the bytes of buffers in use by this process's data paths, or 0 when idle.
+ */
     public long usedBytes() {
         return workspace.usedBytes();
     }

@@ -5,19 +5,16 @@ import io.cyxcloud.ingest.core.ChunkPlan;
 import io.cyxcloud.ingest.core.ChunkSizing;
 
 /**
- * The bounds of a data path.
- *
- * @param chunks how streams are cut
- * @param inlineSizeBytesMax bodies up to this size travel in the log; at most 64 KiB
- * @param bytesInFlightMax memory for chunks being written or read, of all streams together
- * @param chunksInFlightMax chunks of one stream that are pushed or fetched at once
- * @param coresMax chunks that are coded and hashed at once, of all streams together
- * @param admissionTimeoutMs how long a stream waits for its share of {@code bytesInFlightMax}
- *     before it is turned away
- * @param hedgeDelayMinMs a shard read is not hedged sooner than this
- * @param hedgeDelayMaxMs a shard read is hedged at the latest after this
- * @param leaseMs a stream is to be committed within this time from its beginning, otherwise it is
- *     collected
+ * The limits of a data path.
+ * @param chunks how streams are split into chunks
+ * @param inlineSizeBytesMax bodies up to this size are stored inline in the event log; at most 64 KiB
+ * @param bytesInFlightMax memory budget for chunks being written or read, across all streams
+ * @param chunksInFlightMax maximum chunks of one stream that are pushed or fetched concurrently
+ * @param coresMax maximum chunks that are encoded and hashed concurrently, across all streams
+ * @param admissionTimeoutMs how long a stream waits for memory from {@code bytesInFlightMax} before it is rejected
+ * @param hedgeDelayMinMs minimum delay before a shard read is hedged
+ * @param hedgeDelayMaxMs maximum delay before a shard read is hedged
+ * @param leaseMs time from a stream's start within which it must be committed, or it is garbage-collected
  */
 public record IngestConfig(
         ChunkSizing chunks,
@@ -29,13 +26,19 @@ public record IngestConfig(
         int hedgeDelayMinMs,
         int hedgeDelayMaxMs,
         long leaseMs) {
-    /** 5 GiB, the largest part, at 64 KiB/s. */
+    /**
+ * Long enough to upload the largest part, 5 GiB, at 64 KiB/s.
+ */
     public static final long LEASE_MS_DEFAULT = 24 * 3_600_000L;
 
-    /** Twice a chunk with its parity, at most as many bytes again: one stream always gets on. */
+    /**
+ * Fits two chunks plus parity of at most the same size, so one stream can always make progress.
+ */
     public static final long CHUNKS_IN_MEMORY_MIN = 4;
 
-    /** 192 MiB hold 32 chunks of 4 MiB with their parity: ten streams at three chunks each. */
+    /**
+ * The defaults. 192 MiB holds 32 chunks of 4 MiB with parity, enough for ten streams of three chunks each.
+ */
     public static final IngestConfig DEFAULT =
             new IngestConfig(
                     new ChunkSizing.Fixed(4 << 20), 16 << 10, 192L << 20, 3, 2, 10_000, 20, 1_000);
@@ -71,7 +74,9 @@ public record IngestConfig(
                 "1.." + StreamManifest.LEASE_MS_MAX);
     }
 
-    /** With the default lease. */
+    /**
+ * Creates a configuration with the default lease.
+ */
     public IngestConfig(
             ChunkSizing chunks,
             int inlineSizeBytesMax,

@@ -1,26 +1,42 @@
 package io.cyxcloud.ingest;
 
-/** The data path could not do what was asked, for a reason that the caller can tell a client. */
+/**
+ * Signals a data path failure whose cause can be reported to a client.
+ */
 public final class IngestException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** Why. */
+    /**
+ * The cause of the failure.
+ */
     public enum Kind {
-        /** A write quorum cannot be had. */
+        /**
+ * Too few nodes are available for a write quorum.
+ */
         TOO_FEW_NODES,
         /** Node disks or the disk of the event log are full; the message names the remedy. */
         STORAGE_FULL,
-        /** The shards of a chunk that answer are not enough to decode it. */
+        /**
+ * Too few shards of a chunk are reachable to decode it.
+ */
         UNREADABLE,
-        /** What was read does not match its authentication tag, and no other copy helps. */
+        /**
+ * The data does not match its authentication tag, and reading other shards did not correct it.
+ */
         CORRUPT,
-        /** The budget of bytes in flight stayed used up for too long: try again later. */
+        /**
+ * The budget of in-flight bytes stayed exhausted for too long. The caller may retry later.
+ */
         OVERLOADED,
         /** A data key cannot be wrapped or unwrapped. */
         KEY,
-        /** No key has the name that was asked for. */
+        /**
+ * The requested key does not exist.
+ */
         NO_SUCH_KEY,
-        /** The key that was asked for may not be used. */
+        /**
+ * The requested key is disabled.
+ */
         KEY_DISABLED
     }
 
@@ -36,7 +52,9 @@ public final class IngestException extends RuntimeException {
         this.kind = kind;
     }
 
-    /** A write failed because {@code fullCount} of the nodes that it needs have no space. */
+    /**
+ * Returns the exception for a write that failed because {@code fullCount} required nodes are full.
+ */
     public static IngestException nodesFull(long fullCount) {
         return new IngestException(
                 Kind.STORAGE_FULL,

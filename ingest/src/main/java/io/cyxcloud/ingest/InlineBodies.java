@@ -9,8 +9,7 @@ import io.cyxcloud.ingest.seal.LoneSegment;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Seals and opens bodies that travel inside the log: a stream of one segment, whose associated data
- * says that it is inline. Thread-safe.
+ * Encrypts and decrypts bodies that are stored inline in the event log. An inline body is a single segment whose associated data marks it as inline. Thread-safe.
  */
 public final class InlineBodies {
     private static final byte[] ASSOCIATED = "cyx-inline".getBytes(StandardCharsets.US_ASCII);
@@ -28,37 +27,34 @@ public final class InlineBodies {
     }
 
     /**
-     * The same for data keys that another key wraps.
-     *
-     * @throws IngestException {@code NO_SUCH_KEY} or {@code KEY_DISABLED}
-     */
+ * Returns an instance that wraps data keys with the chosen key.
+ * @throws IngestException {@code NO_SUCH_KEY} or {@code KEY_DISABLED}
+ */
     public InlineBodies with(KeyChoice choice) {
         return new InlineBodies(ring, choice);
     }
 
     /**
-     * Seals a body of at most 64 KiB under a fresh data key.
-     *
-     * @throws IngestException {@code KEY}
-     */
+ * Encrypts a body of at most 64 KiB with a new data key.
+ * @throws IngestException {@code KEY}
+ */
     public ObjectBody.Inline seal(byte[] body) {
         if (body.length > ChunkPlan.SEGMENT_BYTES) {
-            throw new IllegalArgumentException(body.length + " bytes are too many to be inline");
+            throw new IllegalArgumentException("body of " + body.length + " bytes is too large to store inline");
         }
         LoneSegment sealed = LoneSegment.seal(keys, ASSOCIATED, body);
         return new ObjectBody.Inline(sealed.key(), sealed.sealed(), body.length);
     }
 
     /**
-     * Opens what {@link #seal} made.
-     *
-     * @throws IngestException {@code KEY} or {@code CORRUPT}
-     */
+ * Decrypts a body produced by {@link #seal}.
+ * @throws IngestException {@code KEY} or {@code CORRUPT}
+ */
     public byte[] open(ObjectBody.Inline body) {
         byte[] plain = new LoneSegment(body.key(), body.sealed()).open(keys, ASSOCIATED);
         if (plain == null || plain.length != body.lengthBytes()) {
             throw new IngestException(
-                    IngestException.Kind.CORRUPT, "an inline body does not match its tag");
+                    IngestException.Kind.CORRUPT, "inline body does not match its authentication tag");
         }
         return plain;
     }

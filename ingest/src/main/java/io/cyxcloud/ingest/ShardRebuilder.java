@@ -7,45 +7,46 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/** Makes lost shards again. Blocking, for virtual threads; thread-safe. */
+/**
+ * Rebuilds lost shards. Calls block and are meant for virtual threads. Thread-safe.
+ */
 public interface ShardRebuilder {
-    /** What became of one shard. */
+    /**
+ * The result for one shard.
+ */
     sealed interface Outcome {
-        /** The node had it already, and all of it matches. */
+        /**
+ * The target node already had the shard, and its content matches its hash.
+ */
         record Sound(int sizeBytes, Bytes blake3) implements Outcome {}
 
         /**
-         * It was copied, or rebuilt of others, and is durable on its node.
-         *
-         * @param sources indexes of the shards that were read, for all that were rebuilt with it as
-         *     well; empty when it was copied
-         */
+ * The shard was copied or reconstructed and is durable on the target node.
+ * @param sources indexes of the shards read for all shards reconstructed together; empty if the shard was copied
+ */
         record Rebuilt(int sizeBytes, Bytes blake3, List<Integer> sources) implements Outcome {
             public Rebuilt {
                 sources = List.copyOf(sources);
             }
         }
 
-        /** Its node did not answer or did not take it. */
+        /**
+ * The target node did not respond or did not store the shard.
+ */
         record Failed(String reason) implements Outcome {}
 
         /**
-         * What was rebuilt is not what its node recorded: a source that matches its own hash is
-         * wrong, or that record is. Nothing was pushed, nor should it be elsewhere, where nothing
-         * tells that it is wrong.
-         */
+ * The reconstructed shard does not match the hash recorded on the target node. Either that record is wrong, or a source shard is wrong despite matching its own hash. The shard was not pushed. It must not be pushed to another node either, because that node could not detect the mismatch.
+ */
         record Doubtful(String reason) implements Outcome {}
     }
 
     /**
-     * Sees to it that the nodes have their shards. One that another node has, and that matches its
-     * hash, is copied; what it takes for all others is read once for all of them.
-     *
-     * @param targets the node of each shard, by index; at least one
-     * @return an outcome for each
-     * @throws IngestException {@code UNREADABLE} when the others that answer do not give them,
-     *     {@code OVERLOADED}
-     */
+ * Ensures that each target node stores its shard. A shard is copied if another node has a copy that matches its hash. All remaining shards are reconstructed from a single read of the source shards.
+ * @param targets the target node by shard index; not empty
+ * @return the outcome by shard index
+ * @throws IngestException {@code UNREADABLE} if the reachable shards are not enough for reconstruction, or {@code OVERLOADED}
+ */
     Map<Integer, Outcome> rebuild(ChunkLocation location, Map<Integer, NodeInfo> targets)
             throws IOException;
 }

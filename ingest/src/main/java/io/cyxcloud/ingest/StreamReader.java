@@ -5,31 +5,29 @@ import io.cyxcloud.ingest.seal.KeyChoice;
 import java.io.IOException;
 import java.util.List;
 
-/** Reads streams back. Blocking, for virtual threads; thread-safe. */
+/**
+ * Reads stored streams. Calls block and are meant for virtual threads. Thread-safe.
+ */
 public interface StreamReader {
     /**
-     * Writes a range of the concatenation of streams to the sink; every byte is authenticated
-     * before it is handed on. An exception after the first byte leaves the sink with a prefix.
-     *
-     * @param offset first byte, from the start of the first stream
-     * @param length bytes; offset + length is within the streams
-     * @throws IngestException {@code UNREADABLE}, {@code CORRUPT}, {@code OVERLOADED}, {@code KEY}
-     * @throws IOException what the sink threw
-     */
+ * Writes a range of the concatenated streams to the sink. Every byte is authenticated before it reaches the sink. If the read fails after the first byte, the sink has received a prefix of the range.
+ * @param offset the first byte, counted from the start of the first stream
+ * @param length the number of bytes; the range must lie within the streams
+ * @throws IngestException {@code UNREADABLE}, {@code CORRUPT}, {@code OVERLOADED} or {@code KEY}
+ * @throws IOException if the sink throws it
+ */
     void read(List<StreamManifest> streams, long offset, long length, BodySink sink)
             throws IOException;
 
     /**
-     * A reader for data keys that another key wraps.
-     *
-     * @throws IngestException {@code NO_SUCH_KEY} or {@code KEY_DISABLED}
-     */
+ * Returns a reader that unwraps data keys with the chosen key.
+ * @throws IngestException {@code NO_SUCH_KEY} or {@code KEY_DISABLED}
+ */
     StreamReader with(KeyChoice choice);
 
     /**
-     * A reader that takes what metadata has folded for where chunks are, and so reads while the log
-     * cannot be reached. A chunk whose placement was just acknowledged may be unknown to it.
-     */
+ * Returns a reader that accepts stale chunk locations and therefore works while the event log is unreachable. It may not find a chunk whose placement was only just acknowledged.
+ */
     default StreamReader staleOk() {
         return this;
     }

@@ -7,46 +7,42 @@ import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.ingest.seal.KeyChoice;
 import java.io.IOException;
 
-/** Stores streams. Blocking, for virtual threads; thread-safe. */
+/**
+ * Stores streams. Calls block and are meant for virtual threads. Thread-safe.
+ */
 public interface StreamWriter {
-    /** The length of a body whose length is not known. */
+    /**
+ * The length to pass when the body's length is not known in advance.
+ */
     long UNKNOWN_LENGTH = -1;
 
     /**
-     * Cuts, seals, encodes and pushes a body; returns when every chunk is durable on its write
-     * quorum and its placement is in the log. The remaining shards go on in the background.
-     *
-     * @param lengthBytes what the body must come to, or {@link #UNKNOWN_LENGTH}
-     * @throws IngestException {@code TOO_FEW_NODES} (before the body is read, when that is known
-     *     before), {@code OVERLOADED} or {@code KEY}
-     * @throws IOException what the source threw; an {@code EOFException} when the body is shorter
-     *     than {@code lengthBytes}, a {@code ProtocolException} when it is longer
-     * @throws io.cyxcloud.events.log.LogUnavailableException when a placement did not get into the
-     *     log in time
-     */
+ * Splits a body into chunks, then encrypts, encodes and pushes them. Returns when every chunk is durable on its write quorum and its placement is in the event log. The remaining shards are pushed in the background.
+ * @param lengthBytes the expected body length, or {@link #UNKNOWN_LENGTH}
+ * @throws IngestException {@code TOO_FEW_NODES} (before the body is read, if already known), {@code OVERLOADED} or {@code KEY}
+ * @throws IOException if the source throws it; an {@code EOFException} if the body is shorter than {@code lengthBytes}, a {@code ProtocolException} if it is longer
+ * @throws io.cyxcloud.events.log.LogUnavailableException if a placement was not appended in time
+ */
     StreamManifest write(
             StreamId stream, StorageClass storageClass, BodySource body, long lengthBytes)
             throws IOException;
 
     /**
-     * A writer whose data keys are wrapped by another key.
-     *
-     * @throws IngestException {@code NO_SUCH_KEY} or {@code KEY_DISABLED}
-     */
+ * Returns a writer that wraps data keys with the chosen key.
+ * @throws IngestException {@code NO_SUCH_KEY} or {@code KEY_DISABLED}
+ */
     StreamWriter with(KeyChoice choice);
 
     /**
-     * A writer whose streams say what they were written for, so that they can be made objects again
-     * when metadata is lost.
-     */
+ * Returns a writer that labels its streams with their origin, so that objects can be recovered from them if metadata is lost.
+ */
     default StreamWriter writing(StreamOrigin origin) {
         return this;
     }
 
     /**
-     * Returns when a write to this class could succeed now as far as the cluster map tells.
-     *
-     * @throws IngestException {@code TOO_FEW_NODES}
-     */
+ * Checks that the current cluster map has enough nodes for a write to this storage class.
+ * @throws IngestException {@code TOO_FEW_NODES}
+ */
     void requireWritable(StorageClass storageClass);
 }

@@ -36,7 +36,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The data path over mutual TLS to six nodes with real disks: RS(4,2). */
+/**
+ * Tests the data path with RS(4,2) over mutual TLS against six nodes with real disks.
+ */
 class DataPathNetworkTest {
     private static final IngestConfig CONFIG =
             new IngestConfig(
@@ -156,13 +158,13 @@ class DataPathNetworkTest {
         assertThat(read(stream, 1_000_000, 100_000))
                 .isEqualTo(java.util.Arrays.copyOfRange(body, 1_000_000, 1_100_000));
         assertThatThrownBy(() -> write(second))
-                .hasMessage("5 of 6 shards must be stored, only 4 nodes took one");
+                .hasMessage("5 of 6 shards must be stored, only 4 nodes accepted one");
         nodes.get(0).stopListening();
         assertThatThrownBy(() -> read(stream, 0, body.length))
                 .isInstanceOfSatisfying(
                         IngestException.class,
                         e -> assertThat(e.kind()).isEqualTo(IngestException.Kind.UNREADABLE))
-                .hasMessageContaining("3 of 6 shards answer, 4 are needed");
+                .hasMessageContaining("3 of 6 shards are readable, 4 are needed");
     }
 
     @Test

@@ -104,7 +104,9 @@ class DataPathTest {
         return body;
     }
 
-    /** A source that gives as much as it likes at a time. */
+    /**
+ * Returns a source that delivers a random number of bytes per read.
+ */
     private BodySource source(byte[] body) {
         ByteBuffer left = ByteBuffer.wrap(body);
         return into -> {
@@ -204,7 +206,7 @@ class DataPathTest {
                                     source(body),
                                     random.nextBoolean() ? size : StreamWriter.UNKNOWN_LENGTH);
             allStored(stream);
-            for (int index : Set.of(6, 9, 11, 13)) { // 9 has most of the label
+            for (int index : Set.of(6, 9, 11, 13)) { // shard 9 holds most of the label
                 cluster.lose(new ShardId(new ChunkId(stream.stream(), 0), index));
             }
             for (ChunkLocation chunk : cluster.locate(stream.stream(), 0, 10)) {
@@ -374,7 +376,7 @@ class DataPathTest {
                 .isInstanceOfSatisfying(
                         IngestException.class,
                         e -> assertThat(e.kind()).isEqualTo(IngestException.Kind.UNREADABLE))
-                .hasMessageContaining("9 of 14 shards answer, 10 are needed");
+                .hasMessageContaining("9 of 14 shards are readable, 10 are needed");
         cluster.faults.remove(cluster.faults.keySet().iterator().next());
         readsBack(stream, body);
     }
@@ -474,7 +476,7 @@ class DataPathTest {
                 .isInstanceOfSatisfying(
                         IngestException.class,
                         e -> assertThat(e.kind()).isEqualTo(IngestException.Kind.TOO_FEW_NODES))
-                .hasMessage("11 of 14 shards must be stored, only 10 nodes took one");
+                .hasMessage("11 of 14 shards must be stored, only 10 nodes accepted one");
         cluster.faults.remove(cluster.faults.keySet().iterator().next());
         readsBack(write(body, body.length), body);
     }
@@ -502,7 +504,7 @@ class DataPathTest {
         StreamId stream = new StreamId(UUID.randomUUID());
         assertThatThrownBy(() -> path.writer().write(stream, StorageClass.STANDARD, untouched, 5))
                 .isInstanceOf(IngestException.class)
-                .hasMessage("11 of 14 shards must be stored, only 10 nodes take one");
+                .hasMessage("11 of 14 shards must be stored, only 10 nodes can accept one");
         assertThatThrownBy(() -> path.writer().requireWritable(StorageClass.STANDARD))
                 .isInstanceOf(IngestException.class);
         assertThat(cluster.placements).isEmpty();
@@ -588,7 +590,7 @@ class DataPathTest {
 
     @Test
     void whenTheBudgetIsUsedUpFurtherStreamsAreTurnedAway() throws IOException {
-        // all nodes hang: each write keeps its chunks until it is let go
+        // All nodes hang, so each write holds its chunks until the nodes resume.
         cluster.nodes.forEach(node -> cluster.faults.put(node.id(), Fault.HANGS));
         List<Thread> writers = new ArrayList<>();
         List<Throwable> refused = java.util.Collections.synchronizedList(new ArrayList<>());
@@ -638,7 +640,7 @@ class DataPathTest {
             assertThat(rebuilder.rebuild(location, target).get(index)).isInstanceOf(Rebuilt.class);
             assertThat(rebuilder.rebuild(location, target).get(index)).isInstanceOf(Sound.class);
         }
-        // with the parity gone as well, the rebuilt shards have to carry the read
+        // With the parity shards lost too, the read depends on the rebuilt shards.
         for (int index : new int[] {10, 11, 12}) {
             cluster.lose(new ShardId(new ChunkId(stream.stream(), 0), index));
         }
@@ -661,7 +663,7 @@ class DataPathTest {
         assertThat(cluster.requests.get() - requests).isEqualTo(askedTargetSourceTwiceAndPushed);
         assertThat(cluster.holds(target.id(), new ShardId(chunk, 3))).isTrue();
 
-        cluster.flipSilently(new ShardId(chunk, 5)); // it matches its hash no more
+        cluster.flipSilently(new ShardId(chunk, 5)); // the shard no longer matches its hash
         assertThat(rebuilder.rebuild(location, Map.of(5, target)).get(5))
                 .isInstanceOf(Rebuilt.class);
         assertThat(cluster.holds(target.id(), new ShardId(chunk, 5))).isTrue();
@@ -689,7 +691,7 @@ class DataPathTest {
         allStored(stream);
         ChunkId chunk = new ChunkId(stream.stream(), 0);
         for (int index = 0; index < 3; index++) {
-            cluster.lose(new ShardId(chunk, index)); // ten are left, and one of them is wrong
+            cluster.lose(new ShardId(chunk, index)); // ten sources remain, and one of them is corrupt
         }
         cluster.flipSilently(new ShardId(chunk, 3));
         cluster.checkedCorrupt.add(new ShardId(chunk, 5));

@@ -33,7 +33,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reads, quorums and rebuilds of the class whose code has local groups. */
+/**
+ * Tests reads, write quorums and rebuilds for the LOCAL storage class, which uses local parity groups.
+ */
 class LocalClassTest {
     private static final int SHARDS = 16;
     private static final int LENGTH = 3_000;
@@ -66,7 +68,9 @@ class LocalClassTest {
         cluster.close();
     }
 
-    /** Waits also for the shards past the quorum, which a test may want to lose. */
+    /**
+ * Writes the body and waits for all shards, not just the quorum, so that a test can lose any of them.
+ */
     private StreamManifest write() throws IOException {
         ByteBuffer left = ByteBuffer.wrap(body);
         StreamManifest stream =
@@ -126,7 +130,7 @@ class LocalClassTest {
                 unreadable++;
                 assertThatThrownBy(() -> read(stream))
                         .isInstanceOf(IngestException.class)
-                        .hasMessageContaining("12 of 16 shards answer, which LRC(12,2,2) cannot");
+                        .hasMessageContaining("12 of 16 shards are readable, which LRC(12,2,2) cannot");
             }
         }
         assertThat(unreadable).isEqualTo(252);
@@ -159,9 +163,8 @@ class LocalClassTest {
     }
 
     /**
-     * Of the first group four are lost, which is too much; of the second one, which its group
-     * gives.
-     */
+ * The first group loses four shards and is unrecoverable. The second loses one and can be repaired locally.
+ */
     @Test
     void whatCannotBeRebuiltDoesNotHoldUpWhatCan() throws IOException {
         StreamManifest stream = write();
@@ -181,7 +184,9 @@ class LocalClassTest {
         assertThat(cluster.holds(node(6).id(), new ShardId(location.chunk(), 6))).isTrue();
     }
 
-    /** Shards that were read; besides, each target is asked what it has, and takes its shard. */
+    /**
+ * Returns the number of source shards read, excluding the stat and put request to each target.
+ */
     private int requestsToRebuild(StreamManifest stream, int... lost) throws IOException {
         ChunkLocation location = cluster.locate(stream.stream(), 0, 1).getFirst();
         Map<Integer, NodeInfo> targets = new TreeMap<>();

@@ -30,7 +30,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Given memory for ten chunks, when thirty bodies stop on their way: others are written. */
+/**
+ * Verifies that thirty stalled bodies do not block other writes when there is memory for only ten chunks.
+ */
 @Timeout(60)
 class PausedBodiesTest {
     private static final int CHUNK = 4 << 20;
@@ -42,7 +44,9 @@ class PausedBodiesTest {
     private final CountDownLatch goOn = new CountDownLatch(1);
     private DataPath path;
 
-    /** Tells of itself for as long as it lasts. */
+    /**
+ * Blocks until resumed and calls its listener periodically in the meantime.
+ */
     private static final class Pause {
         private final CountDownLatch goOn;
         private Runnable told = () -> {};
@@ -62,7 +66,9 @@ class PausedBodiesTest {
         }
     }
 
-    /** Pauses once it has given so many bytes. */
+    /**
+ * A source that pauses after delivering a given number of bytes.
+ */
     private static final class PausingBody implements BodySource {
         private final ByteBuffer left;
         private final int pauseAt;
@@ -121,7 +127,9 @@ class PausedBodiesTest {
         cluster.close();
     }
 
-    /** Takes so many bytes, then nothing until it may go on. */
+    /**
+ * A sink that accepts a given number of bytes and then blocks until resumed.
+ */
     private static final class PausingSink implements BodySink {
         private final ByteBuffer read;
         private final int pauseAt;

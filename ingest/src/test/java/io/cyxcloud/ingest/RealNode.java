@@ -34,7 +34,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** A node on a real disk behind a real socket, without its log. */
+/**
+ * A storage node with a real disk and a real socket, but without an event log.
+ */
 final class RealNode implements ShardHandler, AutoCloseable {
     final NodeInfo info;
     private final Path folder;
@@ -102,10 +104,12 @@ final class RealNode implements ShardHandler, AutoCloseable {
     }
 
     private static ShardException notOffered() {
-        return new ShardException(ShardFailure.REFUSED, "the data path does not ask for this");
+        return new ShardException(ShardFailure.REFUSED, "the data path does not use this request");
     }
 
-    /** Flips the first bit of the shard where it lies on the disk. */
+    /**
+ * Flips one bit in the first byte of the shard on disk.
+ */
     void flipOnDisk(ShardId id) throws IOException {
         ShardSlice slice = engine.read(id, 0, 64);
         byte[] begin = new byte[64];
@@ -133,7 +137,9 @@ final class RealNode implements ShardHandler, AutoCloseable {
         throw new IllegalStateException(id + " is not in the first 16 MiB of any file");
     }
 
-    /** The node is gone, its disk stays. */
+    /**
+ * Stops the server and keeps the disk.
+ */
     void stopListening() {
         server.close();
     }

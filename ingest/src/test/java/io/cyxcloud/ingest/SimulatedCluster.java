@@ -43,17 +43,25 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes in memory with faults that a test chooses, the log, and the directory folded from it. */
+/**
+ * Simulates in-memory storage nodes with injectable faults, the event log, and the chunk directory derived from it.
+ */
 final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirectory, AutoCloseable {
-    /** What is wrong with a node. */
+    /**
+ * A fault injected into a node.
+ */
     enum Fault {
         /** Every request fails. */
         DOWN,
-        /** Every request fails, and the cluster map knows. */
+        /**
+ * Every request fails, and the cluster map shows the node as failed.
+ */
         KNOWN_DOWN,
         /** Requests fail with DISK_FULL. */
         FULL,
-        /** Requests are answered when {@link #letGo} is called. */
+        /**
+ * Requests block until {@link #letGo} is called.
+ */
         HANGS
     }
 
@@ -64,7 +72,9 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
     final Set<ShardId> checkedCorrupt = ConcurrentHashMap.newKeySet();
     final List<ShardEvent> reports = Collections.synchronizedList(new ArrayList<>());
 
-    /** What leases are measured by. */
+    /**
+ * The log time on which leases are based.
+ */
     volatile long logMs = System.currentTimeMillis();
 
     final List<PlacementEvent> placements = Collections.synchronizedList(new ArrayList<>());
@@ -76,7 +86,9 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
     private final Random random;
     private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
 
-    /** Only the log and the directory, for nodes that are real. */
+    /**
+ * Simulates only the event log and the directory, for use with real nodes.
+ */
     SimulatedCluster(List<NodeInfo> nodes, Random random) {
         this.random = random;
         this.nodes.addAll(nodes);
@@ -95,7 +107,9 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
         }
     }
 
-    /** Ends the wait of requests to nodes that hang. */
+    /**
+ * Releases the requests that are blocked on hung nodes.
+ */
     void letGo() {
         released.complete(null);
     }
@@ -106,7 +120,9 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
         return shuffled.subList(0, count);
     }
 
-    /** Changes a byte of a stored shard, in a way that no checksum on the way sees. */
+    /**
+ * Corrupts a stored shard in a way that no transport checksum detects.
+ */
     void flipSilently(ShardId id) {
         content.values()
                 .forEach(shards ->
@@ -140,7 +156,7 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
                             throw new ShardException(ShardFailure.UNAVAILABLE, "down");
                         }
                         if (fault == Fault.FULL) {
-                            throw new ShardException(ShardFailure.DISK_FULL, "no room");
+                            throw new ShardException(ShardFailure.DISK_FULL, "disk full");
                         }
                         answer.complete(work.get());
                     } catch (RuntimeException e) {

@@ -23,7 +23,9 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** A throw-away cluster CA in a test's folder. */
+/**
+ * A temporary cluster CA in a test directory.
+ */
 final class TestCertificates {
     private static final X500Principal NAME = new X500Principal("CN=test cluster");
 
@@ -36,7 +38,9 @@ final class TestCertificates {
         write("ca.pem", "CERTIFICATE", certificate(authority, Optional.empty()));
     }
 
-    /** Files of a process called {@code cyx://ROLE/NAME}. */
+    /**
+ * Issues the TLS files for the identity {@code cyx://ROLE/NAME}.
+ */
     TlsFiles issue(String role, String name) throws IOException {
         KeyPair own = newKeys();
         String uri = "cyx://" + role + "/" + name;

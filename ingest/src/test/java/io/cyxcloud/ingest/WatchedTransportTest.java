@@ -82,7 +82,9 @@ class WatchedTransportTest {
         assertThat(told).hasSize(1);
     }
 
-    /** Nothing was told for fifteen periods. */
+    /**
+ * Returns whether no node was reported for fifteen periods.
+ */
     private boolean isQuiet() {
         return System.nanoTime() - toldNanos > Duration.ofMillis(300).toNanos();
     }

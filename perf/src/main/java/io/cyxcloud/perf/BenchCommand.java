@@ -11,7 +11,9 @@ import io.cyxcloud.perf.s3.BenchS3Command;
 import io.cyxcloud.perf.transport.BenchTransportCommand;
 import picocli.CommandLine.Command;
 
-/** {@code cyxcloud bench}: its subcommands do the work. */
+/**
+ * The {@code cyxcloud bench} command, which only groups its subcommands.
+ */
 @Command(
         name = "bench",
         mixinStandardHelpOptions = true,

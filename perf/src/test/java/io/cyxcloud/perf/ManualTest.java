@@ -7,7 +7,9 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A release has the pages of all commands, those of benchmarks too. */
+/**
+ * Checks that the generated man pages include the benchmark commands.
+ */
 class ManualTest {
     @Test
     void benchmarksHavePages(@TempDir Path folder) {

@@ -17,18 +17,13 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Compares each object partition's clock with this process's clock, and appends the commands that
- * end a jump without an operator.
- *
- * <p>If the last broker timestamp is far from this process's time, it appends a {@code NoteTime},
- * so that a jump is detected, or found to be over, within seconds even on an idle partition.
- *
- * <p>That includes a new partition, whose time is 0. A partition accepts any first timestamp, so it
- * must get one at once, and not at some later moment when a broker's clock may be wrong.
- *
- * <p>If both clocks agree on a short forward jump, it appends a {@code ConfirmTime}: a cluster that
- * was stopped overnight needs no operator. The confirmation is in the log, so a replay does not
- * depend on this class or its configuration. For one thread.
+ * Compares each object partition's clock with this process's clock, and appends the commands that resolve a clock jump without an operator.
+ * 
+ * <p>If the last broker timestamp is far from this process's time, it appends a {@code NoteTime}. A jump is then detected, or found to be over, within seconds even on an idle partition.
+ * 
+ * <p>This also applies to a new partition, whose time is 0. A partition accepts any first timestamp, so it must get one immediately rather than later, when a broker's clock may be wrong.
+ * 
+ * <p>If both clocks agree on a short forward jump, it appends a {@code ConfirmTime}, so a cluster that was stopped overnight needs no operator. The confirmation is in the log, so a replay does not depend on this class or its configuration. Not thread-safe.
  */
 final class ClockMonitor {
     /** The longest jump that is confirmed automatically, if the history window is twice as long. */
@@ -50,10 +45,9 @@ final class ClockMonitor {
     private final Map<Integer, Sent> lastSent = new HashMap<>();
 
     /**
-     * Creates a monitor.
-     *
-     * @param horizonMs the history window; an automatic confirmation ends at most half of it
-     */
+ * Creates a monitor.
+ * @param horizonMs the history window; an automatic confirmation expires at most half of it
+ */
     ClockMonitor(ServedPartitions served, CommandLog log, long horizonMs) {
         this.served = served;
         this.log = log;

@@ -11,11 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Releases reads that wait for an offset without a record.
- *
- * <p>A linearizable read waits until its partition has applied the offset before the log's end. A
- * transactional producer leaves offsets that no task ever sees: its markers and aborted records.
- * When a partition has waiting reads and has not moved between two steps, this reads the log behind
- * its position and skips the offsets that have no record. For one thread.
+ * 
+ * <p>A linearizable read waits until its partition has applied the offset before the end offset. A transactional producer leaves offsets that no task ever sees: its markers and aborted records. If a partition has waiting reads and made no progress between two steps, this class reads the log after the partition's position and skips the offsets that have no record. Not thread-safe.
  */
 final class EmptyOffsets implements AutoCloseable {
     private final ServedPartitions served;

@@ -31,12 +31,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the Kafka Streams application for the current generation of the metadata. It monitors the
- * log and publishes findings, stops the folds while a reconciliation runs, and restarts them with
- * empty stores afterwards. One thread of its own does that; the methods are thread-safe.
+ * Runs the Kafka Streams application for the current generation of the metadata. It monitors the log and publishes findings, stops the folds during a reconciliation, and restarts them with empty stores afterwards. This work runs on a dedicated thread. The methods are thread-safe.
  */
 final class FoldSupervisor implements AutoCloseable {
-    /** In the state directory: the generation that its stores belong to. Absent means 0. */
+    /**
+ * The file in the state directory that records the stores' generation. A missing file means 0.
+ */
     private static final String GENERATION_FILE = "generation";
 
     private static final Duration STEP_EVERY = Duration.ofMillis(250);
@@ -55,7 +55,7 @@ final class FoldSupervisor implements AutoCloseable {
     private volatile @Nullable KafkaStreams streams;
     private volatile boolean closed;
 
-    // of the thread, once it has started
+    // confined to the supervisor thread once it has started
     private @Nullable LogMonitor monitor;
     private long generation;
     private long nextCheckNs;
@@ -63,10 +63,9 @@ final class FoldSupervisor implements AutoCloseable {
     private String lastFailure = "";
 
     /**
-     * Reads the integrity of the log; nothing is folded before {@link #start}.
-     *
-     * @param newStreams creates an application that is not yet started
-     */
+ * Reads the log's integrity state. Nothing is folded before {@link #start}.
+ * @param newStreams creates an application that is not yet started
+ */
     FoldSupervisor(
             KafkaAccess kafka,
             EventLog log,
@@ -184,7 +183,7 @@ final class FoldSupervisor implements AutoCloseable {
             streams = startFolds();
         }
         if (state.finding() != null) {
-            evidence.report(state.finding()); // another instance's finding holds deletion here too
+            evidence.report(state.finding()); // a finding by another instance suspends deletion here too
         }
     }
 

@@ -3,15 +3,12 @@ package io.cyxcloud.placement;
 import java.time.Duration;
 
 /**
- * How placement instances share the partitions.
- *
- * @param standbys instances that follow each partition beside its owner, 0 to 2
- * @param rack where this instance stands; standbys go to other racks where there are any. Empty: it
- *     does not matter
- * @param sessionTimeout an instance that is silent for so long loses its partitions; brokers refuse
- *     less than their {@code group.min.session.timeout.ms}, 6 s unless configured
- * @param replicas of the stores' changelogs
- * @param threads of this instance that fold, each a member of the group
+ * Configures how placement instances share partitions.
+ * @param standbys the number of standby replicas per partition, 0 to 2
+ * @param rack this instance's rack; standbys are placed on other racks if possible. Empty disables rack awareness
+ * @param sessionTimeout how long an instance may be silent before it loses its partitions; brokers reject values below their {@code group.min.session.timeout.ms}, which is 6 s by default
+ * @param replicas the replication factor of the stores' changelogs
+ * @param threads the number of stream threads in this instance, each of which is a group member
  */
 public record GroupConfig(
         int standbys, String rack, Duration sessionTimeout, int replicas, int threads) {

@@ -25,15 +25,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Walks over the object partitions that are served here, again and again, for what lifecycles let
- * go of, and appends a command for each find. The partitions decide them by their own rules and
- * time, so a clock that is wrong here, or an owner that is none any more, costs commands without
- * effect and nothing else. A thread of its own, busy for a fifth of the time at most.
+ * Periodically scans the locally served object partitions for versions and uploads that lifecycle rules expire, and appends a command for each. The partition decides each command by its own rules and log time. A wrong local clock or a former owner therefore causes only commands without effect. Runs on its own thread, throttled to a fifth of the time.
  */
 final class LifecycleSweep implements AutoCloseable {
     private static final int REST_PER_WORK = 4;
 
-    /** For the commands of a step to be in the log, and again to be applied. */
+    /**
+ * The timeout for appending a step's commands, and again for applying them.
+ */
     private static final Duration STEP_MAX = Duration.ofSeconds(30);
 
     private static final Logger LOG = LoggerFactory.getLogger(LifecycleSweep.class);
@@ -53,10 +52,9 @@ final class LifecycleSweep implements AutoCloseable {
     }
 
     /**
-     * Starts.
-     *
-     * @param every from the end of one round over all partitions to the next
-     */
+ * Starts the sweep.
+ * @param every the delay between the end of one pass over all partitions and the start of the next
+ */
     static LifecycleSweep start(
             ServedPartitions served, CommandLog log, LongSupplier nowMs, Duration every) {
         LifecycleSweep sweep = new LifecycleSweep(served, log, nowMs, every);
@@ -64,7 +62,9 @@ final class LifecycleSweep implements AutoCloseable {
         return sweep;
     }
 
-    /** The step under way ends by itself, at the latest when its partition is closed. */
+    /**
+ * Stops the sweep. A running step ends by itself, at the latest when its partition is closed.
+ */
     @Override
     public void close() {
         closed.countDown();
@@ -80,7 +80,7 @@ final class LifecycleSweep implements AutoCloseable {
                 }
             } while (!closed.await(every.toNanos(), TimeUnit.NANOSECONDS));
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // nobody does, and this is its end
+            Thread.currentThread().interrupt(); // not expected; the thread exits
         }
     }
 
@@ -102,13 +102,15 @@ final class LifecycleSweep implements AutoCloseable {
         } catch (NotServedException | InvalidStateStoreException e) {
             LOG.debug("partition {} is served elsewhere", partition);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("what is due in partition {} waits for the next round: {}", partition, e);
-        } catch (RuntimeException e) { // the other partitions go on
-            LOG.error("the lifecycle walk over partition {} failed", partition, e);
+            LOG.warn("lifecycle expiration in partition {} is deferred to the next pass: {}", partition, e);
+        } catch (RuntimeException e) { // continue with the other partitions
+            LOG.error("the lifecycle scan of partition {} failed", partition, e);
         }
     }
 
-    /** Returns when they are decided, so that the walk does not find the same again. */
+    /**
+ * Appends the commands and waits until they are applied, so that the scan does not find the same items again.
+ */
     private void expire(ObjectView view, List<ForKey> due)
             throws InterruptedException, ExecutionException, TimeoutException {
         if (due.isEmpty()) {

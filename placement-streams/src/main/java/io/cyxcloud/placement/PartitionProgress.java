@@ -3,10 +3,9 @@ package io.cyxcloud.placement;
 import io.cyxcloud.events.query.MetadataTable;
 
 /**
- * How far a partition that is served here is folded.
- *
- * @param appliedOffset the last one; -1 before the first
- * @param behindCount records that the log has beyond it
+ * The fold progress of a locally served partition.
+ * @param appliedOffset the last applied offset; -1 before the first
+ * @param behindCount the number of records in the log after that offset
  */
 public record PartitionProgress(
         MetadataTable table, int partition, long appliedOffset, long behindCount) {}

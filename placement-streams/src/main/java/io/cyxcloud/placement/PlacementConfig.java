@@ -6,15 +6,14 @@ import io.cyxcloud.placement.streams.BoundedRocksDb;
 import java.nio.file.Path;
 
 /**
- * A placement instance.
- *
- * @param name distinct among instances, and the same after a restart
- * @param stateDir where its stores are; rebuilt from the log when it is empty
- * @param cacheBytes memory of its stores, outside of the heap; {@link #CACHE_BYTES_MIN} at least
- * @param endpoint where its query server listens, and gateways reach it
- * @param tls its certificate, of role placement
- * @param group how it shares the partitions with other instances
- * @param rules the same for all instances
+ * The configuration of a placement instance.
+ * @param name unique among instances and stable across restarts
+ * @param stateDir the directory of the state stores, which are rebuilt from the log if it is empty
+ * @param cacheBytes the off-heap memory of the stores; at least {@link #CACHE_BYTES_MIN}
+ * @param endpoint the address on which the query server listens and gateways reach it
+ * @param tls a certificate with the placement role
+ * @param group how partitions are shared with other instances
+ * @param rules must be identical on all instances
  */
 public record PlacementConfig(
         String name,
@@ -32,7 +31,7 @@ public record PlacementConfig(
                     "cacheBytes: expected " + CACHE_BYTES_MIN + " or more");
         }
         if (name.isEmpty()) {
-            throw new IllegalArgumentException("name: expected not to be empty");
+            throw new IllegalArgumentException("name: must not be empty");
         }
     }
 }

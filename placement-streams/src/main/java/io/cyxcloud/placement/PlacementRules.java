@@ -5,11 +5,10 @@ import io.cyxcloud.placement.core.membership.MembershipLimits;
 import java.time.Duration;
 
 /**
- * What the folds decide by.
- *
- * @param membership when nodes have failed
- * @param garbage how long what nobody needs is kept
- * @param lifecycleEvery how often the objects are looked through for what lifecycles let go of
+ * The settings on which the folds base their decisions.
+ * @param membership the failure detection limits
+ * @param garbage how long unreferenced data is retained
+ * @param lifecycleEvery the interval between scans for objects that lifecycle rules expire
  */
 public record PlacementRules(
         MembershipLimits membership, GarbageLimits garbage, Duration lifecycleEvery) {

@@ -38,21 +38,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A placement instance: the Kafka Streams application that folds the log, and the query server.
- * Thread-safe.
+ * A placement instance, consisting of the Kafka Streams application that folds the event log and the query server. Thread-safe.
  */
 public final class PlacementService implements AutoCloseable {
-    /** Names the instances' group, and begins the names of changelogs and stream threads. */
+    /**
+ * The consumer group id, which is also the prefix of changelog topics and stream thread names.
+ */
     public static final String APPLICATION_ID = "cyx-placement";
 
-    /** Of a question that {@link #metadata} asks. */
+    /**
+ * The timeout of calls made through {@link #metadata}.
+ */
     private static final Duration CALL_MAX = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(PlacementService.class);
 
     private final EventLog log;
     private final FoldSupervisor folds;
-    private final FaultPauses pauses = new FaultPauses("a stream thread of placement");
+    private final FaultPauses pauses = new FaultPauses("a placement stream thread");
     private final RestoreProgress restores = new RestoreProgress();
     private final StreamsOwners owners;
     private final ServedPartitions served = new ServedPartitions();
@@ -115,23 +118,25 @@ public final class PlacementService implements AutoCloseable {
     }
 
     /**
-     * Starts; the topics must exist.
-     *
-     * @param log for the commands of {@link #metadata} and for the time of partitions that nobody
-     *     writes to; it is not closed with the service
-     * @param listener told of every question
-     */
+ * Starts the service. The topics must exist.
+ * @param log used for the commands of {@link #metadata} and for idle ticks; it is not closed with the service
+ * @param listener notified of every query
+ */
     public static PlacementService start(
             PlacementConfig config, KafkaAccess kafka, EventLog log, QueryListener listener) {
         return new PlacementService(config, kafka, log, listener);
     }
 
-    /** The metadata, without a network between: for callers in this process. */
+    /**
+ * Returns an in-process metadata client.
+ */
     public Metadata metadata() {
         return metadata;
     }
 
-    /** How far startup has come; empty once every partition has an owner, here or elsewhere. */
+    /**
+ * Describes the startup progress. Returns empty once every partition has an owner on some instance.
+ */
     public Optional<String> startupProgress() {
         int partitions = 0;
         int owned = 0;
@@ -153,7 +158,9 @@ public final class PlacementService implements AutoCloseable {
                                 .formatted(owned, partitions, restores.describe()));
     }
 
-    /** Why this instance cannot answer as it should; empty when it can. */
+    /**
+ * Returns the reason why this instance cannot serve queries normally, or empty if it can.
+ */
     public Optional<String> complaint() {
         Optional<String> problem = folds.problem();
         if (problem.isPresent()) {
@@ -162,13 +169,12 @@ public final class PlacementService implements AutoCloseable {
         Duration silence = ends.silence();
         return silence.compareTo(StreamsOwners.SILENCE_MAX) < 0
                 ? Optional.empty()
-                : Optional.of("no broker was heard for " + silence.toSeconds() + " s");
+                : Optional.of("no response from any broker for " + silence.toSeconds() + " s");
     }
 
     /**
-     * How far each partition is folded that is served here; without those whose end no broker tells
-     * in time.
-     */
+ * Returns the progress of each locally served partition. Omits partitions whose end offset cannot be fetched in time.
+ */
     public List<PartitionProgress> progress(Duration within) {
         List<CompletableFuture<PartitionProgress>> asked = new ArrayList<>();
         for (MetadataTable table : MetadataTable.values()) {
@@ -235,7 +241,7 @@ public final class PlacementService implements AutoCloseable {
         var _ =
                 noteTime(log, partition)
                         .exceptionally(failure -> {
-                            LOG.warn("garbage waits: {}", failure.toString());
+                            LOG.warn("failed to append an idle tick, so garbage collection is delayed: {}", failure.toString());
                             return null;
                         });
     }

@@ -29,7 +29,9 @@ final class RestoreProgress implements StateRestoreListener {
         changelogs.computeIfPresent(changelog, (_, was) -> new Range(was.start, was.end, was.end));
     }
 
-    /** For example "1,200 of 50,000 changelog records restored". */
+    /**
+ * Describes the progress, for example "1,200 of 50,000 changelog records restored".
+ */
     String describe() {
         long restored = 0;
         long total = 0;

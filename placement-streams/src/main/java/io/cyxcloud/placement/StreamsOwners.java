@@ -17,12 +17,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.streams.StreamsMetadata;
 
 /**
- * What this instance claims is what it serves, not what the group has assigned to it; and it claims
- * nothing for certain when it has not heard from the brokers for {@link #SILENCE_MAX}. Of the
- * others, it says what Kafka Streams' group knows. Thread-safe.
+ * Reports partition owners. This instance claims the partitions that it actually serves, not those assigned to it. Its claims are marked as not current after {@link #SILENCE_MAX} without a broker response. Other owners come from the Kafka Streams group metadata. Thread-safe.
  */
 final class StreamsOwners implements PartitionOwners {
-    /** At most a session, after which the others own what was ours. */
+    /**
+ * At most one session timeout, after which other instances may own this instance's partitions.
+ */
     static final Duration SILENCE_MAX = GroupConfig.SESSION_TIMEOUT_MIN;
 
     private final Supplier<Collection<StreamsMetadata>> group;
@@ -31,11 +31,10 @@ final class StreamsOwners implements PartitionOwners {
     private final Supplier<Duration> silence;
 
     /**
-     * Makes one.
-     *
-     * @param group who has what, as the group last told
-     * @param silence since a broker was last heard
-     */
+ * Creates an instance.
+ * @param group supplies the latest known group assignment
+ * @param silence supplies the time since the last broker response
+ */
     StreamsOwners(
             Supplier<Collection<StreamsMetadata>> group,
             ServedPartitions served,

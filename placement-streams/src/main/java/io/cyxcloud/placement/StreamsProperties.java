@@ -12,58 +12,71 @@ import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.streams.StreamsConfig;
 
 /**
- * What Kafka Streams is told.
- *
- * <p>Instances share partitions by the classic group protocol. It alone has standbys that warm up
- * before they own, so that an instance that comes (back) with empty stores takes no partition away
- * from one that has it; and its consumer does without a thread between, which the newer one asks
- * several times a partition in each round of a stream thread.
- *
- * <p>An instance without standbys has a fixed id: after it was killed it gets its partitions back
- * at once. One with standbys has none: it would own what its wiped stores do not have.
+ * Builds the Kafka Streams configuration.
+ * 
+ * <p>Instances share partitions with the classic group protocol. Only that protocol warms up standbys before they become owners, so an instance that joins with empty stores does not take a partition from one that has its state. Its consumer also needs no background thread, which the newer consumer calls several times per partition in each loop of a stream thread.
+ * 
+ * <p>An instance without standbys uses static membership, so it regains its partitions immediately after a crash. An instance with standbys does not, because it would own partitions even if its stores had been wiped.
  */
 final class StreamsProperties {
     /**
-     * So often derived events become visible. The end of a transaction holds its thread up for some
-     * 8 ms and costs broker and instance as much as a dozen commands, however little is in it.
-     */
+ * Derived events become visible at this interval. Each commit blocks its thread for about 8 ms and costs the broker and the instance as much as a dozen commands, regardless of its size.
+ */
     private static final int COMMIT_INTERVAL_MS = 400;
 
-    /** Of all threads together: what they have written and no broker has yet. */
+    /**
+ * The producer buffer memory, divided among all stream threads.
+ */
     private static final long UNSENT_BYTES_MAX = 128L << 20;
 
-    /** Each further batch for a partition is a further request, and a further sync. */
+    /**
+ * Each additional batch for a partition costs another request and another sync.
+ */
     private static final int BATCH_BYTES = 128 << 10;
 
-    /** Of the session timeout: so many heartbeats may be lost. */
+    /**
+ * The number of heartbeats that may be lost before the session times out.
+ */
     private static final int HEARTBEATS_PER_SESSION = 6;
 
-    /** Of an instance that nobody waits for. */
+    /**
+ * The transaction timeout without standbys, when no other instance is waiting.
+ */
     private static final int TRANSACTION_ALONE_TIMEOUT_MS = 10_000;
 
     /**
-     * What a killed or paused instance's transaction holds up, others wait for so long: the offsets
-     * that it was committing, and derived events. The loss of a broker may end transactions of this
-     * length, too; then standbys take over.
-     */
+ * Bounds how long a killed or paused instance's open transaction blocks its pending offsets and derived events. Losing a broker may also abort transactions at this timeout, in which case standbys take over.
+ */
     private static final int TRANSACTION_TIMEOUT_MS = 5_000;
 
-    /** A broker that does not answer is given up for another one. */
+    /**
+ * After this timeout, the client abandons an unresponsive broker and tries another.
+ */
     private static final int REQUEST_TIMEOUT_MS = 3_000;
 
-    /** Idle clients learn of a lost broker beforehand, not one after the other in a rebalance. */
+    /**
+ * Lets idle clients discover a lost broker early, instead of one by one during a rebalance.
+ */
     private static final int BROKERS_KNOWN_MS = 2_000;
 
-    /** Inline objects have up to 16 KiB: 500 of them are 8 MiB a partition. */
+    /**
+ * Inline objects are up to 16 KiB, so 500 records take up to 8 MiB per partition.
+ */
     private static final int RECORDS_BUFFERED_PER_PARTITION = 500;
 
-    /** A store that is so far behind takes well below a second to catch up. */
+    /**
+ * A store with this lag catches up in well under a second.
+ */
     private static final long RECOVERY_LAG_MAX_RECORDS = 10_000;
 
-    /** Partitions that an instance warms up at once. */
+    /**
+ * The number of partitions that an instance warms up concurrently.
+ */
     private static final int WARMUPS_MAX = 4;
 
-    /** Kafka Streams' lower limit: a partition moves to an instance that has warmed up by then. */
+    /**
+ * The minimum that Kafka Streams allows. At each probe, partitions move to instances that have warmed up.
+ */
     private static final int WARMUP_PROBE_MS = 60_000;
 
     private static final String RACK_TAG = "rack";
@@ -133,7 +146,7 @@ final class StreamsProperties {
         p.put(StreamsConfig.ROCKSDB_CONFIG_SETTER_CLASS_CONFIG, BoundedRocksDb.class);
         p.put(BoundedRocksDb.BUDGET_CONFIG, config.cacheBytes());
         p.put(StreamsConfig.REPLICATION_FACTOR_CONFIG, config.group().replicas());
-        // what one broker stamped by a clock that is ahead, another must take
+        // A broker must accept timestamps from another broker whose clock is ahead.
         p.put(
                 StreamsConfig.topicPrefix("message.timestamp.after.max.ms"),
                 String.valueOf(Long.MAX_VALUE));

@@ -25,7 +25,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class LifecycleSweepTest {
-    private static final int OBJECTS = 700; // more than a step finds
+    private static final int OBJECTS = 700; // more than one scan step returns
 
     private final SimulatedPlacement placement = new SimulatedPlacement(2);
 

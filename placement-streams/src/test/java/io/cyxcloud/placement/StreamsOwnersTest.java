@@ -15,7 +15,9 @@ import org.apache.kafka.streams.StreamsMetadata;
 import org.apache.kafka.streams.state.HostInfo;
 import org.junit.jupiter.api.Test;
 
-/** What an instance says of itself and of others. */
+/**
+ * Tests which partition owners an instance reports.
+ */
 class StreamsOwnersTest {
     private static final QueryEndpoint SELF = new QueryEndpoint("self", 1);
 
@@ -55,7 +57,9 @@ class StreamsOwnersTest {
         }
     }
 
-    /** It serves 0 and 1; the group has given it 0 and 2, of which 2 is not restored yet. */
+    /**
+ * The instance serves partitions 0 and 1. The group has assigned it 0 and 2, but 2 is not restored yet.
+ */
     private List<OwnedPartition> owners(Duration silence) {
         return new StreamsOwners(
                         () -> List.of(Member.of("self", 0, 2), Member.of("other", 1, 3)),

@@ -16,17 +16,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows heartbeats, and has the pace that follows from them for any thread. One thread reads;
- * what it begins with are the last minutes, so that a process that starts while others work knows
- * what reads took before. Without a log the last pace holds; nothing can be ordered then anyway.
+ * Consumes heartbeats on its own thread and publishes the resulting background throttle. Thread-safe.
+ * 
+ * <p>It starts a few minutes back in the topic, so that a process that joins running repairs knows the earlier read latency. If the log is unreachable, the last throttle stays in effect; no repairs can be scheduled then anyway.
  */
 final class PaceFeed implements Supplier<Pace>, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PaceFeed.class);
 
-    /** Of a thousand nodes these are 200,000 records: a second's work. */
+    /**
+ * With 1,000 nodes this is about 200,000 records, which take a second to process.
+ */
     private static final Duration BEGIN = Duration.ofMinutes(3);
 
-    /** From one pace to the next. */
+    /**
+ * Interval between throttle updates.
+ */
     private static final long LOOK_MS = 500;
 
     private static final Duration PAUSE = Duration.ofSeconds(5);
@@ -62,7 +66,7 @@ final class PaceFeed implements Supplier<Pace>, AutoCloseable {
                         opened.run(this::hear);
                     }
                 } catch (RuntimeException e) {
-                    LOG.warn("the pace of repair stays as it is: {}", e.toString());
+                    LOG.warn("cannot read heartbeats; keeping the current repair throttle: {}", e.toString());
                     sinceMs = System.currentTimeMillis();
                     Thread.sleep(PAUSE);
                 }
@@ -83,7 +87,7 @@ final class PaceFeed implements Supplier<Pace>, AutoCloseable {
                 foreground.heard(beat, entry.timestampMs());
             }
         } catch (UnreadableRecordException e) {
-            LOG.debug("a heartbeat is not readable", e);
+            LOG.debug("skipping unreadable heartbeat", e);
         }
         if (entry.timestampMs() >= lookMs || entry.timestampMs() < lookMs - BEGIN.toMillis()) {
             lookMs = entry.timestampMs() + LOOK_MS;
@@ -92,13 +96,14 @@ final class PaceFeed implements Supplier<Pace>, AutoCloseable {
         }
     }
 
-    /** When it has halved or doubled, or is full again. */
+    /**
+ * Logs the throttle fraction when it has halved, doubled or returned to 1.
+ */
     private void tell(double share) {
         if (share <= toldShare / 2 || share >= toldShare * 2 || (share == 1 && toldShare < 1)) {
             toldShare = share;
             LOG.info(
-                    "repair and balancing use {} % of their budget: reads of gateways take {} us at"
-                            + " a node, {} in quiet times",
+                    "repair and rebalancing use {} % of their budget: gateway read latency at the nodes is {} us, baseline {} us",
                     Math.round(100 * share),
                     Math.round(foreground.nowUs()),
                     Math.round(foreground.quietUs()));

@@ -9,16 +9,15 @@ import io.cyxcloud.repair.core.pace.PaceLimits;
 import java.nio.file.Path;
 
 /**
- * How a repair process runs.
- *
- * @param stateDir where the decider's stores are; may be deleted while nothing runs
- * @param streamThreads threads of the decider
- * @param repairsInFlightMax chunks whose shards this process rebuilds at once
- * @param limits when repairs begin, and begin again
- * @param budget how many may be under way of those that this process decides about
- * @param pace how far repair and balancing make way for reads of gateways
- * @param balance when shards are moved to balance nodes, and how fast
- * @param dataPath memory and hedging of the agent
+ * Configuration of a repair process.
+ * @param stateDir directory of the decider's state stores; may be deleted while the process is stopped
+ * @param streamThreads number of Kafka Streams threads for the decider
+ * @param repairsInFlightMax chunks that this process rebuilds concurrently
+ * @param limits grace period, lease and backoff of repairs
+ * @param budget limits on the in-flight repairs that this process schedules
+ * @param pace how far repair and rebalancing are throttled in favor of gateway reads
+ * @param balance thresholds and rate limits of rebalancing
+ * @param dataPath the agent's memory and hedging settings
  */
 public record RepairConfig(
         Path stateDir,
@@ -29,7 +28,9 @@ public record RepairConfig(
         PaceLimits pace,
         BalanceLimits balance,
         IngestConfig dataPath) {
-    /** Five rebuilds of a 4 MiB chunk at once, each with the chunk and its parity in memory. */
+    /**
+ * Allows five concurrent rebuilds of 4 MiB chunks, each with its data and parity in memory.
+ */
     private static final IngestConfig SMALL =
             new IngestConfig(
                     new ChunkSizing.Fixed(4 << 20), 16 << 10, 32L << 20, 1, 2, 30_000, 50, 2_000);

@@ -38,9 +38,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One repair process: the decider, as a Kafka Streams application, an agent, and, in one process of
- * all, the rebalancer. Any number of them share the work. Does not own the log, the directory or
- * the transport. Thread-safe.
+ * A repair process. It runs the decider as a Kafka Streams application, a repair agent and, if elected, the rebalancer. Any number of processes share the work. Does not own the log, the directory or the transport. Thread-safe.
  */
 public final class RepairService implements AutoCloseable {
     public static final String APPLICATION_ID = "cyx-repair";
@@ -51,7 +49,9 @@ public final class RepairService implements AutoCloseable {
     private static final int COMMIT_INTERVAL_MS = 100;
     private static final int TRANSACTION_TIMEOUT_MS = 10_000;
 
-    /** Then others take over from a process that is silent. */
+    /**
+ * Time after which other processes take over from an unresponsive one.
+ */
     private static final int SESSION_TIMEOUT_MS = 6_000;
 
     private static final int RECORDS_BUFFERED_PER_PARTITION = 500;
@@ -76,12 +76,11 @@ public final class RepairService implements AutoCloseable {
     }
 
     /**
-     * Starts; repairs begin when the decider's partitions are assigned. The topics must exist.
-     *
-     * @param chunks what nodes hold, for rebalancing
-     * @param map the newest cluster map
-     * @param listener told of what is rebuilt and copied
-     */
+ * Starts the service. Repairs begin once the decider's partitions are assigned. The topics must exist.
+ * @param chunks lists the chunks on each node, for rebalancing
+ * @param map supplies the latest cluster map
+ * @param listener notified of rebuilt and copied shards
+ */
     public static RepairService start(
             RepairConfig config,
             KafkaAccess kafka,
@@ -101,7 +100,7 @@ public final class RepairService implements AutoCloseable {
                                 () -> log.partitionCount(Topics.CHUNK_EVENTS)),
                         kafka.prompt().with(streamsProperties(config)),
                         new StreamsClients());
-        FaultPauses pauses = new FaultPauses("a stream thread of repair");
+        FaultPauses pauses = new FaultPauses("repair stream thread");
         streams.setUncaughtExceptionHandler(fault -> {
             pauses.pause(fault);
             return StreamThreadExceptionResponse.REPLACE_THREAD;
@@ -132,7 +131,7 @@ public final class RepairService implements AutoCloseable {
     static Map<String, Object> streamsProperties(RepairConfig config) {
         Map<String, Object> p = new HashMap<>();
         p.put(StreamsConfig.APPLICATION_ID_CONFIG, APPLICATION_ID);
-        // the newer protocol's consumer asks another thread several times a partition and round
+        // The newer protocol's consumer calls into another thread several times per partition and poll.
         p.put(StreamsConfig.GROUP_PROTOCOL_CONFIG, "classic");
         p.put(
                 StreamsConfig.mainConsumerPrefix(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG),
@@ -166,7 +165,9 @@ public final class RepairService implements AutoCloseable {
         };
     }
 
-    /** Whether the decider has its partitions and goes on. */
+    /**
+ * Returns whether the decider has its partitions and is processing.
+ */
     public boolean isRunning() {
         return streams.state() == KafkaStreams.State.RUNNING;
     }
@@ -176,11 +177,11 @@ public final class RepairService implements AutoCloseable {
         rebalance.close();
         agent.close();
         pauses.close();
-        // the others need not wait until its silence is noticed
+        // Leave the group, so that other processes need not wait for the session timeout.
         if (!streams.close(
                 CloseOptions.timeout(CLOSE_MAX)
                         .withGroupMembershipOperation(GroupMembershipOperation.LEAVE_GROUP))) {
-            LOG.warn("the repair decider did not end within {}", CLOSE_MAX);
+            LOG.warn("repair decider did not stop within {}", CLOSE_MAX);
         }
         pace.close();
     }

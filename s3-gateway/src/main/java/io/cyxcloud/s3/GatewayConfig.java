@@ -11,28 +11,27 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a gateway listens and what bounds it.
- *
- * @param port 0 for any free one
- * @param regions where buckets can be, and what requests may be signed for
- * @param addressing what names of hosts mean
- * @param root the access key of the configuration
- * @param ownership of the objects in new buckets, where their creators do not say
- * @param inlineSizeBytesMax bodies up to this size travel in the log; as the data path has it
- * @param headerBytesMax request line and headers
- * @param connectionsMax further ones are closed at once
- * @param requestsInFlightMax further ones are answered 503 SlowDown
- * @param requestsPerSecondMax of one access key; further ones are answered 503 SlowDown, 0 for none
- * @param requestsPerKeyMax open at once of one access key, likewise
- * @param headerTimeoutMs for the first request's head to be complete
- * @param idleTimeoutMs for the next request's head to be complete
- * @param bodyTimeoutMs in which a body must get on by {@link #BODY_PROGRESS_BYTES_MIN}, either way
- * @param shutdownTimeoutMs for what is in flight when the gateway closes
+ * Listener settings and limits of a gateway.
+ * @param port 0 for any free port
+ * @param regions the regions that buckets can be in and requests may be signed for
+ * @param addressing how host names map to buckets and websites
+ * @param root the root access key from the configuration
+ * @param ownership default object ownership of new buckets
+ * @param inlineSizeBytesMax bodies up to this size are stored in the log; must match the data path
+ * @param headerBytesMax limit on the request line and headers
+ * @param connectionsMax further connections are closed immediately
+ * @param requestsInFlightMax further requests get 503 SlowDown
+ * @param requestsPerSecondMax rate limit per access key, enforced with 503 SlowDown; 0 for no limit
+ * @param requestsPerKeyMax concurrent requests per access key, enforced likewise; 0 for no limit
+ * @param headerTimeoutMs time to receive the headers of a connection's first request
+ * @param idleTimeoutMs time to receive the headers of each later request
+ * @param bodyTimeoutMs time in which a request or response body must advance by {@link #BODY_PROGRESS_BYTES_MIN}
+ * @param shutdownTimeoutMs time that in-flight requests have to finish when the gateway closes
  * @param tls null for plain HTTP
- * @param customerKeysInClear whether clients may send keys of theirs over a network without TLS
- * @param lifecycleDayMs how long a day of new lifecycles takes; shorter in tests
- * @param notificationTargets whom buckets can notify, by name
- * @param bucketsPerUserMax the bucket limit of users whose quota names none; 0 for no limit
+ * @param customerKeysInClear whether clients may send SSE-C keys over a network without TLS
+ * @param lifecycleDayMs length of a day in new lifecycle configurations; shorter in tests
+ * @param notificationTargets names of the targets that buckets can send notifications to
+ * @param bucketsPerUserMax bucket limit for users whose quota sets none; 0 for no limit
  */
 public record GatewayConfig(
         String host,
@@ -56,15 +55,16 @@ public record GatewayConfig(
         long lifecycleDayMs,
         Set<String> notificationTargets,
         int bucketsPerUserMax) {
-    /** 4 KiB in 30 s is slower than any client that means it. */
+    /**
+ * No legitimate client is slower than 4 KiB in 30 s.
+ */
     public static final int BODY_PROGRESS_BYTES_MIN = 4 << 10;
 
     /**
-     * PEM files of an endpoint with TLS; what changes in them is taken over while it runs.
-     *
-     * @param certificate the endpoint's, and those between it and the authority that clients trust
-     * @param key without a passphrase
-     */
+ * PEM files of a TLS endpoint. Changes to them are reloaded at runtime.
+ * @param certificate the endpoint's certificate, followed by any intermediates
+ * @param key the private key, without a passphrase
+ */
     public record Tls(Path certificate, Path key) {}
 
     public GatewayConfig {
@@ -72,7 +72,7 @@ public record GatewayConfig(
         require(!host.isBlank(), "host", host, "a name or an address");
         require(port >= 0 && port <= 65_535, "port", port, "0..65535");
         require(inlineSizeBytesMax >= 0, "inlineSizeBytesMax", inlineSizeBytesMax, "at least 0");
-        // keys of 1 KiB and 8 KiB of metadata must fit
+        // must fit a 1 KiB key and 8 KiB of metadata
         require(
                 headerBytesMax >= 16 << 10 && headerBytesMax <= 1 << 20,
                 "headerBytesMax",
@@ -98,7 +98,9 @@ public record GatewayConfig(
         require(lifecycleDayMs >= 1, "lifecycleDayMs", lifecycleDayMs, "at least 1");
     }
 
-    /** The defaults, with this key. */
+    /**
+ * Returns the default configuration with the given root key.
+ */
     public static GatewayConfig of(String host, int port, Credential root) {
         return new GatewayConfig(
                 host,
@@ -124,7 +126,9 @@ public record GatewayConfig(
                 10_000);
     }
 
-    /** The same with TLS. */
+    /**
+ * Returns a copy with TLS enabled.
+ */
     public GatewayConfig withTls(Tls files) {
         return new GatewayConfig(
                 host,

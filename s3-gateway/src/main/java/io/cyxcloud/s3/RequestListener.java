@@ -2,16 +2,24 @@ package io.cyxcloud.s3;
 
 import io.cyxcloud.events.access.AccessRecord;
 
-/** Told of every request. Must neither block nor throw; thread-safe. */
+/**
+ * Observes every request. Implementations must be thread-safe and must not block or throw.
+ */
 @FunctionalInterface
 public interface RequestListener {
-    /** The thread that calls this begins to handle a request, and handles no other. */
+    /**
+ * Called on the thread that is about to handle the request. That thread handles no other request.
+ */
     default void began(String requestId) {}
 
-    /** It has ended; told by the same thread, or without a beginning when it was not let in. */
+    /**
+ * Called on the same thread when the request ends. A request that was not admitted gets only this call.
+ */
     void ended(AccessRecord request);
 
-    /** Of a gateway that nobody watches. */
+    /**
+ * Returns a listener that does nothing.
+ */
     static RequestListener none() {
         return _ -> {};
     }

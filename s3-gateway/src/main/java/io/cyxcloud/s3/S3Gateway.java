@@ -17,7 +17,9 @@ import io.cyxcloud.s3.iam.IamDirectory;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** A running S3 endpoint. Thread-safe. It closes neither the metadata nor the data path. */
+/**
+ * A running S3 endpoint. Thread-safe. Does not own the metadata client or the data path.
+ */
 public final class S3Gateway implements AutoCloseable {
     private final S3Server server;
     private final LogObjects logObjects;
@@ -30,11 +32,9 @@ public final class S3Gateway implements AutoCloseable {
     }
 
     /**
-     * Starts to listen; returns when it does.
-     *
-     * @throws java.io.UncheckedIOException when the address cannot be bound, or the files of TLS
-     *     cannot be used
-     */
+ * Starts a gateway and returns once it is listening.
+ * @throws java.io.UncheckedIOException if the address cannot be bound or the TLS files are unusable
+ */
     public static S3Gateway start(
             GatewayConfig config,
             Metadata metadata,
@@ -44,7 +44,9 @@ public final class S3Gateway implements AutoCloseable {
         return start(config, Credentials.of(config.root()), metadata, writer, reader, inline);
     }
 
-    /** The same with more access keys than the configuration's. */
+    /**
+ * Starts a gateway that also accepts access keys other than the root key.
+ */
     public static S3Gateway start(
             GatewayConfig config,
             Credentials credentials,
@@ -55,7 +57,9 @@ public final class S3Gateway implements AutoCloseable {
         return start(config, credentials, metadata, writer, reader, inline, RequestListener.none());
     }
 
-    /** The same, and a listener is told of every request. */
+    /**
+ * Starts a gateway that reports every request to a listener.
+ */
     public static S3Gateway start(
             GatewayConfig config,
             Credentials credentials,
@@ -68,10 +72,9 @@ public final class S3Gateway implements AutoCloseable {
     }
 
     /**
-     * The same with IAM's API at the endpoint.
-     *
-     * @param directory null for no such API
-     */
+ * Starts a gateway that also serves the IAM API.
+ * @param directory null to disable the IAM API
+ */
     public static S3Gateway start(
             GatewayConfig config,
             Credentials credentials,
@@ -126,37 +129,51 @@ public final class S3Gateway implements AutoCloseable {
                 backend);
     }
 
-    /** The port that it listens on. */
+    /**
+ * Returns the bound port.
+ */
     public int port() {
         return server.port();
     }
 
-    /** Writes the logs that buckets want. */
+    /**
+ * Returns the writer of server access log objects.
+ */
     public LogObjects logObjects() {
         return logObjects;
     }
 
-    /** Writes the inventories that buckets want. */
+    /**
+ * Returns the writer of bucket inventories.
+ */
     public InventoryObjects inventoryObjects() {
         return inventoryObjects;
     }
 
-    /** Requests being handled now. */
+    /**
+ * Returns the number of requests being handled.
+ */
     public int requestsInFlight() {
         return server.requestsInFlight();
     }
 
-    /** Requests beyond which the answer is SlowDown. */
+    /**
+ * Returns the number of concurrent requests above which the gateway responds with SlowDown.
+ */
     public int requestsInFlightMax() {
         return server.requestsInFlightMax();
     }
 
-    /** Open connections, idle ones too. */
+    /**
+ * Returns the number of open connections, including idle ones.
+ */
     public int connections() {
         return server.connections();
     }
 
-    /** Takes no more requests, lets those in flight end within the limit, and stops. */
+    /**
+ * Stops accepting requests, waits up to the shutdown timeout for those in flight, and stops.
+ */
     @Override
     public void close() {
         server.close();

@@ -47,7 +47,9 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.TaggingDirective;
 import software.amazon.awssdk.services.s3.model.UploadPartResponse;
 
-/** What a policy lets a second user and the world do at a gateway, over HTTP. */
+/**
+ * Tests over HTTP how bucket policies apply to a second user and to anonymous clients.
+ */
 class AccessIT {
     private static final String ALICE = "a".repeat(64);
     private static final String BOB = "b".repeat(64);
@@ -133,7 +135,9 @@ class AccessIT {
                 .replace('\'', '"');
     }
 
-    /** Resources without the ARN's beginning, a blank between them. */
+    /**
+ * Builds a statement. Resources are space-separated and omit the ARN prefix.
+ */
     private static String statement(
             String effect, String principal, String action, String resources) {
         return "{'Effect':'%s','Principal':%s,'Action':[%s],'Resource':[%s]}"
@@ -153,7 +157,9 @@ class AccessIT {
         return statement("Allow", "'*'", action, resources);
     }
 
-    /** Parts say nothing of encryption: their upload was judged. */
+    /**
+ * The condition is evaluated when the upload is created, not again for each part.
+ */
     @Test
     void aPolicyMayDemandEncryptionByAClientsKeyAlsoOfUploadsInParts() {
         policy(
@@ -272,11 +278,11 @@ class AccessIT {
         assertThat(status("GET", object + "?versionId=null")).isEqualTo(403);
         assertThat(status("GET", object + "?asOf=2026-01-01T00:00:00Z")).isEqualTo(403);
         assertThat(status("GET", object + "?response-content-type=a")).isEqualTo(400);
-        // who claims to be somebody must prove it
+        // A request that claims an identity must authenticate.
         assertThat(status("GET", object + "?X-Amz-Signature=00")).isEqualTo(403);
         assertThat(status("GET", object + "?AWSAccessKeyId=alice-key")).isEqualTo(403);
         assertThat(status("GET", object, "Authorization", "Basic YTpi")).isEqualTo(400);
-        // what is not there is not told to those who may not list
+        // A missing key is not revealed without list permission.
         assertThat(status("GET", "/" + BUCKET + "/public/none")).isEqualTo(403);
         denied(() -> bob.getObject(b -> b.bucket(BUCKET).key("public/none")));
         refused(404, "NoSuchKey", () -> alice.getObject(b -> b.bucket(BUCKET).key("public/none")));
@@ -306,7 +312,9 @@ class AccessIT {
                 .isEqualTo("body");
     }
 
-    /** Who may write may not make the gateway read for it. */
+    /**
+ * Write permission must not let a user read through a copy.
+ */
     @Test
     void aCopyNeedsBothItsEnds() {
         policy(toBob("PutObject", BUCKET + "/*"), toBob("GetObject", BUCKET + "/public/*"));
@@ -320,7 +328,7 @@ class AccessIT {
         assertThat(bob.getObjectAsBytes(b -> b.bucket("of-bob").key("given")).asUtf8String())
                 .isEqualTo("hers");
 
-        // tags are read and written by actions of their own
+        // Reading and writing tags need their own actions.
         bob.putObject(b -> b.bucket("of-bob").key("tagged").tagging("a=b"), RequestBody.empty());
         denied(() -> copyTagged(TaggingDirective.COPY));
         copyTagged(TaggingDirective.REPLACE);
@@ -366,7 +374,9 @@ class AccessIT {
                         b -> b.bucket(BUCKET).key("other").tagging(t -> t.tagSet(List.of()))));
     }
 
-    /** A header that the operation does not heed meets no condition. */
+    /**
+ * A header that the operation ignores does not satisfy a condition.
+ */
     @Test
     void tagsThatAreNotSetLetNobodyIn() {
         policy(
@@ -531,7 +541,9 @@ class AccessIT {
         assertThat(status("GET", "/" + BUCKET + "/public/k")).isEqualTo(200);
     }
 
-    /** Through another gateway, of which this one hears nothing. */
+    /**
+ * The change is made as if by another gateway, so this one is not notified.
+ */
     @Test
     void aChangeElsewhereIsNoticedWithinTwoSeconds() {
         policy(toAll("GetObject", BUCKET + "/*"));
@@ -549,7 +561,9 @@ class AccessIT {
                 .until(() -> status("GET", "/" + BUCKET + "/public/k") == 403);
     }
 
-    /** A policy is that of its bucket, not of the name. */
+    /**
+ * A policy belongs to the bucket id, not to the bucket name.
+ */
     @Test
     void aNewOwnersBucketHasNotTheOldPolicy() {
         alice.createBucket(b -> b.bucket("moved"));

@@ -32,7 +32,9 @@ import software.amazon.awssdk.services.s3.model.ObjectOwnership;
 import software.amazon.awssdk.services.s3.model.OwnershipControlsRule;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
-/** What access lists let a second user and the world do at a gateway, over HTTP. */
+/**
+ * Tests over HTTP how ACLs apply to a second user and to anonymous clients.
+ */
 class AclIT {
     private static final String ALICE = "a".repeat(64);
     private static final String BOB = "b".repeat(64);

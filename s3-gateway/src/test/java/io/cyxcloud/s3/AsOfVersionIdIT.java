@@ -9,7 +9,9 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 
-/** A version that a policy denies by its id cannot be read by its time either. */
+/**
+ * Verifies that a version denied by its id cannot be read by timestamp either.
+ */
 class AsOfVersionIdIT {
     private static final String POLICY =
             """

@@ -25,7 +25,9 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Keys of clients that come over a network in the clear: requests that say where they are from. */
+/**
+ * Tests SSE-C keys sent without TLS, using requests with simulated peer addresses.
+ */
 class CustomerKeysInClearTest {
     private static final RequestHead PUT =
             RequestHead.of(

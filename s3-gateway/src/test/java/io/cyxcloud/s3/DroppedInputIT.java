@@ -377,7 +377,9 @@ class DroppedInputIT {
         return s3.getObjectAsBytes(b -> b.bucket(bucket).key(key)).asUtf8String();
     }
 
-    /** An anonymous request. Headers alternate between name and value. */
+    /**
+ * Sends an anonymous request. Headers alternate between name and value.
+ */
     private HttpResponse<String> send(String method, String target, String body, String... headers)
             throws Exception {
         HttpRequest.Builder request =

@@ -30,7 +30,9 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
 import software.amazon.awssdk.services.s3.model.ServerSideEncryptionRule;
 
-/** What headers ask of encryption, and what is answered: small objects, which are really sealed. */
+/**
+ * Tests encryption request and response headers, using inline objects, which are really encrypted.
+ */
 class EncryptionIT {
     private static final Credential ROOT = Credential.root("KEY", "secret", "root", "root");
     private static final String BUCKET = "sealed";
@@ -175,7 +177,7 @@ class EncryptionIT {
         assertThat(got.ssekmsKeyId()).isEqualTo("one");
         assertThat(got.bucketKeyEnabled()).isTrue();
         refused(400, "KMS.NotFoundException", () -> putByNamedKey("none"));
-        refused(400, "KMS.NotFoundException", () -> putByNamedKey(null)); // that is aws/s3
+        refused(400, "KMS.NotFoundException", () -> putByNamedKey(null)); // the default key name is aws/s3
         refused(400, "KMS.DisabledException", () -> putByNamedKey("off"));
     }
 

@@ -40,7 +40,9 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Configuration;
 import software.amazon.awssdk.services.s3.presigner.S3Presigner;
 
-/** The JDK's client, whose requests share one connection; a signature is in an address. */
+/**
+ * Tests HTTP/2 with the JDK client, which multiplexes presigned requests over one connection.
+ */
 @Timeout(120)
 class GatewayHttp2IT {
     private static final Credential ROOT = Credential.root("key", "secret", "id", "name");
@@ -153,7 +155,9 @@ class GatewayHttp2IT {
         expect(404, get().build());
     }
 
-    /** The socket's buffer is full and empty again all the time: no stream may be forgotten. */
+    /**
+ * The socket buffer fills and drains constantly, and no stream may stall.
+ */
     @Test
     void manyLargeReadsGetOnTogether() {
         HttpRequest get = get().build();
@@ -180,7 +184,7 @@ class GatewayHttp2IT {
             streams.failReadsAfterFirstChunk(false);
             assertThat(slow.readNBytes(1_000_000))
                     .isEqualTo(Arrays.copyOfRange(body, 1, 1_000_001));
-        } // the client does not want the rest
+        } // the client cancels the rest of the body
         expect(200, get);
         await().atMost(Duration.ofSeconds(10)).until(() -> gateway.requestsInFlight() == 0);
         assertThat(gateway.connections()).isEqualTo(1);

@@ -41,7 +41,9 @@ import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 
-/** A gateway whose endpoint speaks TLS. */
+/**
+ * Tests a gateway with a TLS endpoint.
+ */
 class GatewayTlsIT {
     private static final Credential ROOT =
             Credential.root("tls-key", "tls-secret", "tls-id", "tls");
@@ -142,7 +144,7 @@ class GatewayTlsIT {
             assertThat(statusOfGet(before)).isEqualTo(403);
             second.write(folder);
             X509Certificate shown = first.certificate();
-            while (shown.equals(first.certificate())) { // until the timeout
+            while (shown.equals(first.certificate())) { // bounded by the test timeout
                 try (SSLSocket after = connect(first.certificate(), second.certificate())) {
                     assertThat(statusOfGet(after)).isEqualTo(403);
                     shown = (X509Certificate) after.getSession().getPeerCertificates()[0];
@@ -160,7 +162,9 @@ class GatewayTlsIT {
         }
     }
 
-    /** A client of TLS that is cut off while it sends does not look for an answer. */
+    /**
+ * A TLS client that is disconnected while sending never reads the response.
+ */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -207,7 +211,9 @@ class GatewayTlsIT {
                 .hasMessageContaining("endpoint.key is not the key of the first certificate");
     }
 
-    /** Sends a request of nobody's and reads its answer to the end. */
+    /**
+ * Sends an anonymous request, reads the whole response and returns its status.
+ */
     private static int statusOfGet(SSLSocket socket) throws IOException {
         socket.getOutputStream()
                 .write("GET / HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n".getBytes(US_ASCII));

@@ -61,7 +61,9 @@ import software.amazon.awssdk.services.sts.model.Credentials;
 import software.amazon.awssdk.services.sts.model.InvalidIdentityTokenException;
 import software.amazon.awssdk.services.sts.model.StsException;
 
-/** IAM's own client at a gateway, over HTTP. */
+/**
+ * Tests the gateway's IAM and STS APIs over HTTP with the AWS SDK clients.
+ */
 class IamIT {
     private static final Credential ROOT = Credential.root("ROOTKEY", "secret", "root-id", "root");
     private static final String READS =

@@ -44,7 +44,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A bucket asks for an inventory and has it in another one. */
+/**
+ * Tests inventory configurations and the delivery of inventories to another bucket.
+ */
 class InventoryTest {
     private static final BucketId SOURCE = new BucketId(new UUID(0, 1));
     private static final BucketId TARGET = new BucketId(new UUID(0, 2));
@@ -140,7 +142,9 @@ class InventoryTest {
         assertThat(text("/stock?inventory")).doesNotContain("<Id>");
     }
 
-    /** More than a page of keys, one of which is small enough for the log. */
+    /**
+ * Uses more keys than fit on one listing page, with bodies small enough to be stored inline.
+ */
     @Test
     void anInventoryHasALineForEachObjectAndAManifestThatNamesItsFiles() throws Exception {
         int count = 1_234;
@@ -152,7 +156,7 @@ class InventoryTest {
         Due due = due();
         InventoryObjects inventories = new InventoryObjects(backend);
         inventories.write(due);
-        inventories.write(due); // it is there
+        inventories.write(due); // a no-op, because the inventory exists
         List<String> keys =
                 text("/lists?list-type=2")
                         .lines()

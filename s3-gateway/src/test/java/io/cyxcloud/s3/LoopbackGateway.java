@@ -54,7 +54,9 @@ final class LoopbackGateway implements AutoCloseable {
                         .build();
     }
 
-    /** Signs with the root key. */
+    /**
+ * Returns a client that signs with the root key.
+ */
     S3Client client() {
         return s3;
     }
@@ -63,7 +65,9 @@ final class LoopbackGateway implements AutoCloseable {
         return endpoint.resolve(target);
     }
 
-    /** A presigned PUT URL with any query parameters and signed headers. */
+    /**
+ * Returns a presigned PUT URL with arbitrary query parameters and signed headers.
+ */
     URI presignPut(String path, Consumer<SdkHttpRequest.Builder> members) {
         SdkHttpRequest.Builder request =
                 SdkHttpRequest.builder().method(SdkHttpMethod.PUT).uri(endpoint.resolve(path));

@@ -18,7 +18,9 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 
-/** What a dispatcher works on without a network. */
+/**
+ * Builds in-memory backends for dispatcher tests.
+ */
 final class MemoryBackend {
     private MemoryBackend() {}
 
@@ -42,7 +44,9 @@ final class MemoryBackend {
                 0);
     }
 
-    /** One whose commands depend only on the requests: no body is encrypted into a command. */
+    /**
+ * Returns a backend whose commands depend only on the requests. It encrypts no body into a command.
+ */
     static Backend reproducible(Metadata metadata, Path masterKey, long nowMs, Supplier<UUID> ids)
             throws IOException {
         MemoryStreams streams = new MemoryStreams();
@@ -63,7 +67,9 @@ final class MemoryBackend {
                 0);
     }
 
-    /** The body of a request. */
+    /**
+ * Returns a request body with the given text.
+ */
     static RequestBody body(String text) {
         ByteBuffer left = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
         int length = left.remaining();

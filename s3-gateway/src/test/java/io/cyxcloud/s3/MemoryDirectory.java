@@ -37,7 +37,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Decides as a cluster does, on maps, and tells a gateway's keys at once. */
+/**
+ * An in-memory IAM directory that uses the real deciders and updates the gateway's keys synchronously.
+ */
 final class MemoryDirectory implements IamDirectory {
     private final Map<String, UserRow> users = new TreeMap<>();
     private final Map<Entity, EntityRow> entities =

@@ -22,7 +22,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** A data path in memory: chunks of 64 KiB, kept as pieces, that can be made to fail. */
+/**
+ * An in-memory data path with 64 KiB chunks and failure injection.
+ */
 final class MemoryStreams implements StreamWriter, StreamReader {
     private static final int CHUNK_BYTES = 64 << 10;
 
@@ -44,8 +46,8 @@ final class MemoryStreams implements StreamWriter, StreamReader {
     }
 
     /**
-     * Bytes are kept as they are, whatever the key: {@code DataPathTest} has those that are not.
-     */
+ * Ignores the key and stores plaintext. {@code DataPathTest} covers encryption.
+ */
     @Override
     public MemoryStreams with(KeyChoice choice) {
         return this;
@@ -94,7 +96,7 @@ final class MemoryStreams implements StreamWriter, StreamReader {
     public void read(List<StreamManifest> manifests, long offset, long length, BodySink sink)
             throws IOException {
         if (readsFail) {
-            throw new IngestException(IngestException.Kind.UNREADABLE, "9 of 10 shards answer");
+            throw new IngestException(IngestException.Kind.UNREADABLE, "only 9 of 10 shards are readable");
         }
         long skip = offset;
         long left = length;

@@ -43,7 +43,9 @@ import software.amazon.awssdk.services.s3.model.ObjectPart;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.UploadPartResponse;
 
-/** Checksums of objects that are uploaded in parts, by the AWS SDK. */
+/**
+ * Tests checksums of multipart uploads with the AWS SDK.
+ */
 class MultipartChecksumIT {
     private static final Credential ROOT = Credential.root("CYXKEY", "cyx/secret+", "root", "root");
     private static final String BUCKET = "bucket";
@@ -52,7 +54,9 @@ class MultipartChecksumIT {
     private static S3Gateway gateway;
     private static S3Client s3;
 
-    /** Sends checksums only where it is told to. */
+    /**
+ * A client that sends checksums only when required.
+ */
     private static S3Client plain;
 
     @BeforeAll

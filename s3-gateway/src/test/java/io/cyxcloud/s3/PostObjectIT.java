@@ -39,7 +39,9 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
-/** Uploads by forms, as a web page sends them, over HTTP. */
+/**
+ * Tests browser form uploads (POST Object) over HTTP.
+ */
 class PostObjectIT {
     private static final String SECRET = "post-secret";
     private static final Credential ROOT = Credential.root("post-key", SECRET, "post-id", "poster");
@@ -91,7 +93,9 @@ class PostObjectIT {
         return Base64.getEncoder().encodeToString(json.getBytes(UTF_8));
     }
 
-    /** A form that is signed for what it has; {@code conditions} beside those of the signature. */
+    /**
+ * Signs a form. {@code conditions} are added to those that the signature needs.
+ */
     private static Map<String, String> signed(Map<String, String> fields, String conditions) {
         long nowMs = System.currentTimeMillis();
         String date = AmzDate.format(nowMs);
@@ -222,7 +226,9 @@ class PostObjectIT {
                 .satisfies(tag -> assertThat(tag.value()).isEqualTo("b c"));
     }
 
-    /** Its length is known at its end only; it holds what looks like the boundary. */
+    /**
+ * The file's length is known only at its end, and it contains a near match of the boundary.
+ */
     @Test
     void storesAFileThatGoesToNodes() throws Exception {
         byte[] file = new byte[3_000_001];
@@ -299,7 +305,7 @@ class PostObjectIT {
                 400,
                 "EntityTooSmall");
         refused(post(signed(key, any + ", {}"), file), 400, "InvalidPolicyDocument");
-        refused(post(key, file), 403, "AccessDenied"); // nobody's
+        refused(post(key, file), 403, "AccessDenied"); // anonymous
         Map<String, String> forged = signed(key, any);
         forged.put("policy", policy(System.currentTimeMillis() + 2 * HOUR_MS, any));
         refused(post(forged, file), 403, "SignatureDoesNotMatch");
@@ -339,7 +345,9 @@ class PostObjectIT {
         nothingStored();
     }
 
-    /** A client that goes away before the last boundary leaves nothing behind. */
+    /**
+ * A body that ends before the final boundary must not create an object.
+ */
     @Test
     void aFormCutOffStoresNothing() throws Exception {
         byte[] body =

@@ -44,8 +44,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The real dispatcher and handlers over in-memory metadata, with a fixed clock and ids. Every probe
- * starts from the same state, so equal requests have equal outcomes. One thread at a time.
+ * The real dispatcher and handlers over in-memory metadata, with a fixed clock and ids. Every probe starts from the same state, so equal requests have equal outcomes. Not thread-safe.
  */
 final class ProbedGateway {
     static final long NOW_MS = 1_800_000_000_000L;

@@ -28,7 +28,9 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Given a bucket's quota, when objects are written: until it is used up. */
+/**
+ * Verifies that writes succeed until the bucket's quota is used up.
+ */
 class QuotaTest {
     private static final String ANYBODY_WRITES =
             """
@@ -82,7 +84,7 @@ class QuotaTest {
     void bytesAreCounted() throws IOException {
         S3Dispatcher gateway = gateway(new Quota(10, 0));
         put(gateway, "a", "123456");
-        refused(gateway, "b", "12345", "may hold 10 bytes. There are 6 bytes in 1 objects");
+        refused(gateway, "b", "12345", "may hold 10 bytes. Current usage is 6 bytes in 1 objects");
         put(gateway, "b", "1234");
         refused(gateway, "c", "1", "10 bytes");
         put(gateway, "c", "");

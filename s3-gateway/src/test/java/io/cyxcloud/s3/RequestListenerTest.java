@@ -25,7 +25,9 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 
-/** What a gateway says of its requests, over real sockets. */
+/**
+ * Tests the access records that a gateway reports, over real sockets.
+ */
 class RequestListenerTest {
     private static final Credential ROOT = Credential.root("CYXKEY", "cyx/secret+", "root", "root");
     private static final int SIZE = 100_000;

@@ -40,7 +40,9 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
-/** The actions that as-of reads and request headers require, and ListBuckets' limit, over HTTP. */
+/**
+ * Tests over HTTP the actions that as-of reads and request headers require, and the ListBuckets limit.
+ */
 class RequiredActionsIT {
     private static final String BUCKET = "of-alice";
     private static final String BOB = "b".repeat(64);

@@ -57,7 +57,9 @@ import software.amazon.awssdk.services.s3.model.UploadPartCopyResponse;
 import software.amazon.awssdk.services.s3.model.UploadPartResponse;
 import software.amazon.awssdk.services.s3.presigner.S3Presigner;
 
-/** The gateway over real sockets, by the AWS SDK, against a model of what is behind it. */
+/**
+ * Tests the gateway over real sockets with the AWS SDK, against an in-memory backend.
+ */
 class S3GatewayIT {
     private static final Credential ROOT = Credential.root("CYXKEY", "cyx/secret+", "root", "root");
     private static final StaticCredentialsProvider CREDENTIALS =
@@ -141,7 +143,9 @@ class S3GatewayIT {
         }
     }
 
-    /** What is behind the gateway answers from a copy when it is told that it may. */
+    /**
+ * The in-memory metadata serves a snapshot when stale reads are allowed.
+ */
     @Test
     void aStaleAnswerIsGivenToWhoSaysThatItWillDo() {
         put("stale/a", bytes(20_000));
@@ -166,7 +170,7 @@ class S3GatewayIT {
                                 .contentLength())
                 .isEqualTo(20_000);
         assertThat(get("stale/a")).hasSize(30_000);
-        // a write and its condition are decided on what is
+        // Conditional writes are always decided on current state.
         assertFails(
                 412,
                 "PreconditionFailed",
@@ -586,7 +590,7 @@ class S3GatewayIT {
                                 .build());
         assertFails(400, "InvalidPartOrder", () -> complete(id, parts.reversed()));
         complete(id, parts);
-        complete(id, parts); // a repeated answer
+        complete(id, parts); // a retry gets the same response
         byte[] all = get("multi");
         assertThat(all).startsWith(first).endsWith(third).hasSize(first.length + third.length);
         HeadObjectResponse head = s3.headObject(b -> b.bucket(BUCKET).key("multi").partNumber(2));
@@ -611,7 +615,7 @@ class S3GatewayIT {
     @Test
     void buckets() {
         s3.createBucket(b -> b.bucket("another"));
-        s3.createBucket(b -> b.bucket("another")); // one's own, in us-east-1
+        s3.createBucket(b -> b.bucket("another")); // recreating one's own bucket succeeds in us-east-1
         assertThat(s3.listBuckets().buckets()).extracting(x -> x.name()).contains("another");
         s3.putObject(b -> b.bucket("another").key("k"), RequestBody.fromString("x"));
         assertFails(409, "BucketNotEmpty", () -> s3.deleteBucket(b -> b.bucket("another")));
@@ -619,7 +623,7 @@ class S3GatewayIT {
         assertFails(409, "BucketNotEmpty", () -> s3.deleteBucket(b -> b.bucket("another")));
         assertThat(s3.listMultipartUploads(b -> b.bucket("another")).uploads()).hasSize(1);
         s3.deleteObject(b -> b.bucket("another").key("k"));
-        s3.deleteBucket(b -> b.bucket("another")); // what is only begun does not hold it back
+        s3.deleteBucket(b -> b.bucket("another")); // an incomplete upload does not block deletion
         assertFails(404, "", () -> s3.headBucket(b -> b.bucket("another")));
         assertFails(400, "InvalidBucketName", () -> s3.createBucket(b -> b.bucket("xn--bad")));
         assertThat(s3.getBucketLocation(b -> b.bucket(BUCKET)).locationConstraintAsString())

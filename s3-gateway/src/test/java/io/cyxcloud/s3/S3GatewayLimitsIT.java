@@ -41,7 +41,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What clients do that no SDK does: raw requests, slow ones, too many, too large. */
+/**
+ * Tests requests that no SDK sends: raw, slow, too many and too large.
+ */
 class S3GatewayLimitsIT {
     private static final Credential ROOT = Credential.root("KEY", "secret", "root", "root");
     private static final int IN_FLIGHT_MAX = 4;
@@ -51,7 +53,9 @@ class S3GatewayLimitsIT {
     private static S3Gateway gateway;
     private static final Gate GATE = new Gate();
 
-    /** A data path that keeps nothing and can be held. */
+    /**
+ * A data path that discards its input and can be blocked.
+ */
     private static final class Gate implements StreamWriter {
         private static final int CHUNK_BYTES = 1 << 20;
         volatile CountDownLatch open = new CountDownLatch(0);
@@ -67,7 +71,7 @@ class S3GatewayLimitsIT {
             }
             ByteBuffer waste = ByteBuffer.allocateDirect(1 << 20);
             while (body.read(waste.clear()) >= 0) {
-                // to its end
+                // drain the body
             }
             return new StreamManifest(
                     stream,
@@ -170,7 +174,9 @@ class S3GatewayLimitsIT {
                 .formatted(method, target(method, host, path), host, headers);
     }
 
-    /** One signed request on a connection of its own; the whole answer, head and body. */
+    /**
+ * Sends one signed request on a new connection and returns the response's headers and body.
+ */
     private static String send(String method, String host, String path, String headers, String body)
             throws IOException {
         try (Socket socket = connect()) {
@@ -183,7 +189,9 @@ class S3GatewayLimitsIT {
         return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 
-    /** Up to the end of a head. */
+    /**
+ * Reads up to the end of the response headers.
+ */
     private static String readHead(Socket socket) throws IOException {
         InputStream in = socket.getInputStream();
         StringBuilder text = new StringBuilder();

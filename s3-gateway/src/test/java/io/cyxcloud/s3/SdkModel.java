@@ -43,7 +43,9 @@ final class SdkModel {
 
     private SdkModel() {}
 
-    /** The asynchronous client, because the synchronous one lacks SelectObjectContent. */
+    /**
+ * Lists the operations of the asynchronous client, because the synchronous one lacks SelectObjectContent.
+ */
     static List<SdkOperation> operations() {
         return Arrays.stream(S3AsyncClient.class.getMethods())
                 .map(Method::getParameterTypes)

@@ -16,7 +16,9 @@ import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.jwt.JwtClaims;
 import org.jose4j.lang.JoseException;
 
-/** A small issuer of OpenID Connect, over HTTP. */
+/**
+ * A minimal OpenID Connect issuer, served over HTTP.
+ */
 public final class TokenIssuer implements AutoCloseable {
     private static final int KEY_BITS = 2_048;
 
@@ -69,22 +71,30 @@ public final class TokenIssuer implements AutoCloseable {
         return "http://127.0.0.1:" + http.getAddress().getPort();
     }
 
-    /** As trust policies name it. */
+    /**
+ * Returns the provider name used in trust policies.
+ */
     public String provider() {
         return url().substring("http://".length());
     }
 
-    /** How often its keys were fetched. */
+    /**
+ * Returns how often the key set was fetched.
+ */
     public int fetchCount() {
         return fetches.get();
     }
 
-    /** Signs with another key from now on, which is the only one. */
+    /**
+ * Replaces the issuer's only signing key.
+ */
     public void changeKey(String id) {
         key = draw(id);
     }
 
-    /** A token for an audience. */
+    /**
+ * Issues a signed token for an audience.
+ */
     public String token(String subject, String audience, int validMinutes) {
         JwtClaims claims = new JwtClaims();
         claims.setIssuer(url());

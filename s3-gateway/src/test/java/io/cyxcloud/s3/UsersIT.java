@@ -44,7 +44,9 @@ import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.Owner;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
-/** Two users and root at a gateway, over HTTP; the users' events are made here. */
+/**
+ * Tests two users and root over HTTP. The test creates the identity events itself.
+ */
 class UsersIT {
     private static final Credential ROOT = Credential.root("ROOTKEY", "secret", "root-id", "root");
     private static final CommandId COMMAND = new CommandId(UUID.randomUUID());
@@ -239,7 +241,9 @@ class UsersIT {
                         3));
     }
 
-    /** A bucket's name is another owner's by now, and the gateway remembers who had it. */
+    /**
+ * The name now belongs to another owner, while the gateway still caches the old one.
+ */
     @Test
     void aNameGoesToItsNewOwner() {
         credentials.know(keys);

@@ -26,7 +26,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A bucket as its visitors see it. */
+/**
+ * Tests static website hosting.
+ */
 class WebsiteTest {
     private static final BucketId BUCKET = new BucketId(new UUID(0, 1));
     private static final String ANYBODY =
@@ -69,7 +71,9 @@ class WebsiteTest {
         put("moved", Map.of("x-amz-website-redirect-location", "/docs/"));
     }
 
-    /** One that remembers nothing of the bucket. */
+    /**
+ * Returns a new dispatcher with empty caches.
+ */
     private S3Dispatcher open() throws IOException {
         return new S3Dispatcher(
                 new Addressing(List.of("localhost"), List.of("web.localhost")),
@@ -100,7 +104,9 @@ class WebsiteTest {
         assertThat(send("PUT", "localhost", "/site/" + key, headers).status()).isEqualTo(200);
     }
 
-    /** The status of a page, and its text or where it leads. */
+    /**
+ * Returns a page's status, followed by its text or redirect location.
+ */
     private String visit(String path) throws IOException {
         Reply reply = send("GET", "site.web.localhost", path, Map.of());
         StringBuilder text = new StringBuilder(reply.status() + " ");

@@ -6,14 +6,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What was opened, to be closed once, in the reverse order, each whatever the others do. */
+/**
+ * Closes registered resources once, in reverse order. A failure to close one resource does not affect the others.
+ */
 final class Closing {
     private static final Logger LOG = LoggerFactory.getLogger(Closing.class);
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private boolean closed;
 
-    /** Closes it with the others; at once when they are closed already. */
+    /**
+ * Registers a resource, or closes it immediately if this stack is already closed.
+ */
     synchronized <T extends AutoCloseable> T add(T one) {
         if (closed) {
             close(one);
@@ -23,7 +27,9 @@ final class Closing {
         return one;
     }
 
-    /** Returns when all are closed; false when another call closed them. */
+    /**
+ * Closes all resources and waits until they are closed. Returns false if another call closed them.
+ */
     synchronized boolean close() {
         boolean first = !closed;
         closed = true;
@@ -37,7 +43,7 @@ final class Closing {
         try {
             one.close();
         } catch (Exception e) {
-            LOG.error("closing {}", one, e);
+            LOG.error("failed to close {}", one, e);
         }
     }
 }

@@ -6,9 +6,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * One process that beats as a node.
- *
- * @param startedMs of its {@link NodeStart}
+ * Identifies one process that sends heartbeats for a node id.
+ * @param startedMs the start time from the process's {@link NodeStart}
  */
 record Incarnation(long startedMs, NodeEndpoint endpoint) {
     private static final Comparator<Incarnation> BY_START =
@@ -19,14 +18,18 @@ record Incarnation(long startedMs, NodeEndpoint endpoint) {
         return new Incarnation(beat.startedMs(), beat.endpoint());
     }
 
-    /** This process, with each endpoint that it may have. */
+    /**
+ * Returns this process's incarnations, one for each endpoint that it may advertise.
+ */
     static List<Incarnation> of(StorageNodeConfig config, NodeStart start) {
         return config.endpoints().stream()
                 .map(at -> new Incarnation(start.startedMs(), at))
                 .toList();
     }
 
-    /** Of any two, one is the elder, whoever compares them. */
+    /**
+ * Compares by start time, then by endpoint, so that all processes agree on which one is older.
+ */
     boolean isElderThan(Incarnation other) {
         return BY_START.compare(this, other) < 0;
     }

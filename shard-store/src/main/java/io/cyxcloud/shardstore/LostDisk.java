@@ -6,11 +6,12 @@ import java.nio.file.Path;
 
 /**
  * A disk that could not be opened.
- *
- * @param reason for the operator, one line
+ * @param reason one-line explanation for the operator
  */
 record LostDisk(Path folder, String reason) {
-    /** Reports the shards that were on it as missing, as far as its index can still be read. */
+    /**
+ * Reports the disk's shards as missing, as far as its index is still readable.
+ */
     void report(ShardPublisher publisher) {
         publisher.reportMissing(visitor -> ShardEngine.readIndex(folder, visitor));
     }

@@ -4,5 +4,7 @@ import io.cyxcloud.shardstore.disk.ShardEngine;
 import io.cyxcloud.shardstore.kafka.ShardPublisher;
 import java.nio.file.Path;
 
-/** One disk of a node: its folder, its engine, and what tells the event log of its shards. */
+/**
+ * One disk of a node: its directory, its engine and the publisher of its shard events.
+ */
 record NodeDisk(Path folder, ShardEngine engine, ShardPublisher publisher) {}

@@ -39,9 +39,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The disks of one node as one store. A shard lies on one disk as a whole: on the one that has it
- * already, or on one drawn by the room that is left. Each disk has a log, an index and threads of
- * its own, so that a lost one takes only its own shards along. Thread-safe.
+ * Presents the disks of one node as a single store. Each shard is stored entirely on one disk: the disk that already has it, or a random disk weighted by free capacity. Every disk has its own log, index and threads, so a disk failure loses only that disk's shards. Thread-safe.
  */
 public final class NodeDisks implements LocalShards, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeDisks.class);
@@ -49,7 +47,7 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
     private final List<NodeDisk> disks;
     private final List<LostDisk> lost;
     private final NodeId node;
-    // Where puts of new shards are on their way to, so that two of the same shard do not part.
+    // Target disks of in-flight puts, so that concurrent puts of one shard go to the same disk.
     private final ConcurrentHashMap<ShardId, NodeDisk> arriving = new ConcurrentHashMap<>();
 
     private NodeDisks(NodeId node, List<NodeDisk> disks, List<LostDisk> lost) {
@@ -59,11 +57,9 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
     }
 
     /**
-     * Opens every folder of the node. One that cannot be read is left out, as long as there is
-     * another.
-     *
-     * @throws StorageFolderException when a folder is another node's or in use, or none can be read
-     */
+ * Opens all data directories of the node. Skips unreadable directories as long as one can be opened.
+ * @throws StorageFolderException if a directory belongs to another node or is in use, or if none is readable
+ */
     static NodeDisks open(StorageNodeConfig config, ShardFacts facts, InstantSource clock) {
         NodeIdentity.claim(config.dataDirs(), config.id());
         List<NodeDisk> disks = new ArrayList<>();
@@ -77,7 +73,7 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
                 if (e.isRefusal()) {
                     break;
                 }
-                LOG.error("node {} goes on without a disk", config.id(), e);
+                LOG.error("node {} could not open a disk and continues without it", config.id(), e);
                 lost.add(new LostDisk(folder, String.valueOf(e.getMessage())));
             }
         }
@@ -101,7 +97,9 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
         return new NodeDisk(folder, engine, publisher);
     }
 
-    /** Of several disks none counts for more than it has. */
+    /**
+ * Returns the disk's engine configuration. With several disks, capacity is capped at the file system size.
+ */
     private static EngineConfig bounds(Path folder, StorageNodeConfig config) {
         if (config.dataDirs().size() == 1) {
             return config.engine();
@@ -110,22 +108,28 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
             return config.engine().upTo(Files.getFileStore(folder).getTotalSpace());
         } catch (IOException e) {
             throw new StorageFolderException(
-                    "folder " + folder + " cannot be read: " + e.getMessage(), e);
+                    "directory " + folder + " cannot be read: " + e.getMessage(), e);
         }
     }
 
-    /** Disks that work. */
+    /**
+ * Returns the number of disks that were opened.
+ */
     int count() {
         return disks.size();
     }
 
-    /** Disks that have not been lost since; all of them when none is left to go on with. */
+    /**
+ * Returns the disks that have not been lost since startup, or all disks if every one is lost.
+ */
     private List<NodeDisk> present() {
         List<NodeDisk> present = disks.stream().filter(disk -> !disk.engine().isLost()).toList();
         return present.isEmpty() ? disks : present;
     }
 
-    /** Begins to publish what the disks hold. */
+    /**
+ * Starts publishing shard events for all disks.
+ */
     void start() {
         disks.forEach(disk -> disk.publisher().start(disk.engine()));
         for (LostDisk disk : lost) {
@@ -136,7 +140,9 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
         }
     }
 
-    /** As {@link ShardEngine#put}. */
+    /**
+ * Stores a shard on one of the disks. See {@link ShardEngine#put}.
+ */
     public CompletableFuture<Void> put(ShardId id, ByteBuf payload, Bytes blake3) {
         NodeDisk disk;
         try {
@@ -152,7 +158,9 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
         return done.whenComplete((ok, failure) -> arriving.remove(id, disk));
     }
 
-    /** As {@link ShardEngine#delete}. */
+    /**
+ * Deletes a shard from its disk. See {@link ShardEngine#delete}.
+ */
     public CompletableFuture<Void> delete(ShardId id) {
         Optional<NodeDisk> disk;
         try {
@@ -167,22 +175,28 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
                 .delete(id);
     }
 
-    /** As {@link ShardEngine#read}. */
+    /**
+ * Reads a range of a shard from its disk. See {@link ShardEngine#read}.
+ */
     public ShardSlice read(ShardId id, int offset, int lengthBytes) {
         return asked(id)
                 .surely()
-                .orElse(present().getFirst()) // says NOT_FOUND
+                .orElse(present().getFirst()) // throws NOT_FOUND
                 .engine()
                 .read(id, offset, lengthBytes);
     }
 
-    /** As {@link ShardEngine#stat}. */
+    /**
+ * Looks up a shard on all disks. See {@link ShardEngine#stat}.
+ */
     @Override
     public Optional<ShardStat> stat(ShardId id) {
         return asked(id).surely().flatMap(disk -> disk.engine().stat(id));
     }
 
-    /** The same checks of blocks as scrubbing makes, and the hash over all of them. */
+    /**
+ * Verifies the block checksums, as the scrubber does, and the BLAKE3 hash of the entire shard.
+ */
     @Override
     public ShardStat verify(ShardId id) {
         ShardStat stat =
@@ -194,7 +208,7 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
                 hash.update(part);
             }
             if (!hash.digest().equals(stat.blake3())) {
-                throw new ShardException(ShardFailure.CORRUPT, id + ": BLAKE3 differs");
+                throw new ShardException(ShardFailure.CORRUPT, id + ": BLAKE3 mismatch");
             }
             return stat;
         } finally {
@@ -221,12 +235,13 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
     }
 
     /**
-     * What the disks say of a shard.
-     *
-     * @param failure of a disk that does not answer, which may hold it
-     */
+ * The result of looking up a shard on all disks.
+ * @param failure the error from a disk that could not be queried and may hold the shard
+ */
     private record Asked(Optional<NodeDisk> holder, @Nullable ShardException failure) {
-        /** The holder, or that no disk is; throws UNAVAILABLE when that is not known. */
+        /**
+ * Returns the disk that holds the shard, or empty if none does. Throws UNAVAILABLE if that is unknown.
+ */
         Optional<NodeDisk> surely() {
             if (holder.isEmpty() && failure != null) {
                 throw failure;
@@ -253,7 +268,9 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
         return new Asked(Optional.empty(), failure);
     }
 
-    /** A disk that takes shards, more likely one with much room. */
+    /**
+ * Picks a random writable disk, weighted by free capacity.
+ */
     private NodeDisk drawn() {
         List<NodeDisk> open = new ArrayList<>();
         long[] room = new long[disks.size()];
@@ -278,7 +295,9 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
 
     private record Entry(ShardId id, ShardStat stat, NodeDisk disk) {}
 
-    /** As {@link ShardEngine#forEachAfter}, in the order of ids over all disks. */
+    /**
+ * Visits the shards of all disks in id order. See {@link ShardEngine#forEachAfter}.
+ */
     public void forEachAfter(Optional<ShardId> after, BiPredicate<ShardId, ShardStat> visitor) {
         if (disks.size() == 1) {
             disks.getFirst().engine().forEachAfter(after, visitor);
@@ -310,22 +329,30 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
         return found.stream().findFirst();
     }
 
-    /** Whether so much waits for the event log that no put should be taken in. */
+    /**
+ * Returns whether the backlog of unpublished events is so large that puts must be rejected.
+ */
     boolean isSaturated() {
         return present().stream().anyMatch(disk -> disk.publisher().saturated());
     }
 
-    /** Where observations of no disk in particular are published. */
+    /**
+ * Returns the publisher for reports that do not belong to a specific disk.
+ */
     ShardPublisher publisher() {
         return present().getFirst().publisher();
     }
 
-    /** The engine of each disk that works. */
+    /**
+ * Returns the engines of the disks that were opened.
+ */
     public List<ShardEngine> engines() {
         return disks.stream().map(NodeDisk::engine).toList();
     }
 
-    /** Of all disks: failed when none can be written, degraded when one is not as it should be. */
+    /**
+ * Returns the combined health: failed if no disk is writable, degraded if any disk has a problem.
+ */
     public EngineHealth health() {
         List<String> reasons = new ArrayList<>(lost.stream().map(LostDisk::reason).toList());
         int failed = 0;
@@ -362,7 +389,9 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
         return disks.size() + lost.size() == 1 ? reason : disk.folder() + ": " + reason;
     }
 
-    /** The sum of all disks; latencies are of the slowest, progress of the least far. */
+    /**
+ * Returns totals over all disks, with the highest latencies and the lowest scrub progress.
+ */
     public EngineReport report() {
         return present().stream()
                 .map(disk -> disk.engine().report())
@@ -374,7 +403,9 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
         return present().stream().mapToLong(disk -> disk.engine().capacityBytes()).sum();
     }
 
-    /** Bytes of all segments, those of deleted shards included. */
+    /**
+ * Returns the size of all segments, including deleted shards that are not yet compacted.
+ */
     public long usedBytes() {
         return present().stream().mapToLong(disk -> disk.engine().usedBytes()).sum();
     }
@@ -386,7 +417,7 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
             try {
                 disk.engine().close();
             } catch (RuntimeException e) {
-                LOG.error("closing disk {}", disk.folder(), e);
+                LOG.error("failed to close disk {}", disk.folder(), e);
             }
         }
     }

@@ -14,9 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file that says whose folder it is, and which disk: the node's id, then a random one. A folder
- * that is mounted at the wrong node would make it answer for shards that the log says are
- * elsewhere.
+ * Manages the file that records a data directory's node id and a random disk id. Without this check, a directory mounted on the wrong node would serve shards that the event log locates elsewhere.
  */
 final class NodeIdentity {
     private static final Logger LOG = LoggerFactory.getLogger(NodeIdentity.class);
@@ -25,11 +23,9 @@ final class NodeIdentity {
     private NodeIdentity() {}
 
     /**
-     * Claims new folders for the node, or checks that they are its own. What cannot be read is left
-     * for whoever opens it.
-     *
-     * @throws StorageFolderException when one belongs to another node, or two are the same
-     */
+ * Claims new directories for the node and checks that existing ones belong to it. Unreadable directories are only logged here; opening them fails later.
+ * @throws StorageFolderException if a directory belongs to another node, or two have the same disk id
+ */
     static void claim(List<Path> folders, NodeId id) {
         Map<String, Path> seen = new HashMap<>();
         for (Path folder : folders) {
@@ -38,7 +34,7 @@ final class NodeIdentity {
                 Path before = seen.putIfAbsent(disk, folder);
                 if (before != null) {
                     throw StorageFolderException.refusal(
-                            "folders " + before + " and " + folder + " are copies of one disk");
+                            "directories " + before + " and " + folder + " are copies of one disk");
                 }
             } catch (IOException e) {
                 LOG.warn("{} cannot be read: {}", folder, e.toString());
@@ -46,7 +42,9 @@ final class NodeIdentity {
         }
     }
 
-    /** The disk's own id, drawn when its folder is first used. */
+    /**
+ * Claims one directory and returns its disk id, which is generated on first use.
+ */
     private static String claim(Path folder, NodeId id) throws IOException {
         Path file = folder.resolve(FILE_NAME);
         DurableFiles.createDirectories(folder);
@@ -57,7 +55,7 @@ final class NodeIdentity {
         String owner = lines.isEmpty() ? "" : lines.getFirst().strip();
         if (!owner.equals(id.value())) {
             throw StorageFolderException.refusal(
-                    "folder " + folder + " belongs to node '" + owner + "', not to " + id);
+                    "directory " + folder + " belongs to node '" + owner + "', not to " + id);
         }
         return lines.size() > 1 ? lines.get(1).strip() : write(file, id);
     }

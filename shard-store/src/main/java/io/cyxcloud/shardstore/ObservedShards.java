@@ -15,7 +15,9 @@ import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
 
-/** Tells a listener of what a node is asked. */
+/**
+ * Wraps a {@link ShardHandler} and reports each completed operation to a listener.
+ */
 record ObservedShards(ShardHandler shards, OperationListener listener) implements ShardHandler {
     @Override
     public CompletableFuture<Void> put(

@@ -4,18 +4,16 @@ import io.cyxcloud.shardstore.protocol.ShardFailure;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Told of each operation that a node let in, when it has ended. Must neither block nor throw;
- * thread-safe.
+ * Receives every admitted operation when it completes. Implementations must be thread-safe and must not block or throw.
  */
 @FunctionalInterface
 public interface OperationListener {
     /**
-     * An operation has ended.
-     *
-     * @param failure null when it was done
-     * @param shardBytes taken or read
-     * @param durationNs from its last byte to its answer, without the network
-     */
+ * Called when an operation completes.
+ * @param failure null on success
+ * @param shardBytes shard bytes written or read
+ * @param durationNs time from the last request byte to the response, excluding the network
+ */
     void ended(
             ShardOperation operation,
             @Nullable ShardFailure failure,

@@ -16,14 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes what the node is told to delete. The publisher says ShardDeleted of every shard that was
- * there; of one that was not, this does. A shard that cannot be deleted now is passed over, and
- * nothing is said of it: the command comes again. Blocking; for the thread of the commands.
+ * Executes shard delete commands. The publisher emits ShardDeleted for shards that existed, and this class emits it for shards that did not. A shard that cannot be deleted now is skipped without an event, because the command will be resent. Blocking; runs on the command thread.
  */
 final class OrderedDeletions {
     private static final Logger LOG = LoggerFactory.getLogger(OrderedDeletions.class);
 
-    /** Deletions share syncs with puts; more at once would push puts out of the queue. */
+    /**
+ * Deletions share the write queue and its syncs with puts, so higher concurrency would crowd out puts.
+ */
     private static final int AT_ONCE_MAX = 64;
 
     private final NodeId self;
@@ -59,7 +59,7 @@ final class OrderedDeletions {
             try {
                 var _ = one.join();
             } catch (CompletionException e) {
-                LOG.warn("node {}: not deleted: {}", self, String.valueOf(e.getCause()));
+                LOG.warn("node {}: failed to delete a shard: {}", self, String.valueOf(e.getCause()));
             }
         }
     }

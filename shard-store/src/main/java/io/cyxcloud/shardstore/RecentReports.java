@@ -5,8 +5,7 @@ import io.cyxcloud.events.value.ShardId;
 import java.util.Map;
 
 /**
- * Lets each shard be reported once a minute: a shard that is wanted often is also missed often.
- * Forgets the oldest beyond a bound, which costs a repeated report. Thread-safe.
+ * Limits reports to one per shard per minute, because a popular missing shard fails many reads. Evicting the oldest entry from the bounded map only causes a duplicate report. Thread-safe.
  */
 final class RecentReports {
     private static final long QUIET_MS = 60_000;
@@ -14,7 +13,9 @@ final class RecentReports {
 
     private final Map<ShardId, Long> reportedAtMs = BoundedMaps.fifo(COUNT_MAX);
 
-    /** Whether to report the shard now; if so, not again for a while. */
+    /**
+ * Returns whether the shard may be reported now, and if so starts a new interval.
+ */
     synchronized boolean admit(ShardId shard, long nowMs) {
         Long before = reportedAtMs.get(shard);
         if (before != null && nowMs - before < QUIET_MS) {

@@ -6,7 +6,9 @@ import io.cyxcloud.shardstore.server.ServerStats;
 import io.cyxcloud.shardstore.server.ShardServer;
 import java.util.Optional;
 
-/** The shard protocol's server of a node that does not listen, and is reached at a relay. */
+/**
+ * The shard server of a node that accepts no direct connections and is reached through a relay.
+ */
 record RelayedListener(ShardServer server, RelayedEndpoint endpoint) implements ShardListener {
     @Override
     public void start() {

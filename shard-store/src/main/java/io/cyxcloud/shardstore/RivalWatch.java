@@ -16,9 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out when another process runs under the same node id, with a copy of the folder or with a
- * folder of its own. Before the node is heard of, any other that lives turns it away; from then on
- * the later to start is turned away, which both read from the same log in the same way.
+ * Detects another process that runs under the same node id, with either a copied data directory or its own. Before this node sends its first heartbeat, any live duplicate prevents startup. After that, the process that started later stops. Both processes read the same log and reach the same decision.
  */
 final class RivalWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RivalWatch.class);
@@ -31,8 +29,9 @@ final class RivalWatch implements AutoCloseable {
     private final CompletableFuture<Incarnation> elder = new CompletableFuture<>();
 
     /**
-     * @param self this process, with each endpoint that it may have
-     */
+ * Starts following the node's heartbeats.
+ * @param self this process, once for each endpoint that it may advertise
+ */
     RivalWatch(NodeId node, List<Incarnation> self, NodeStart start, Heartbeats log) {
         this.node = node;
         this.self = self.getFirst();
@@ -50,22 +49,21 @@ final class RivalWatch implements AutoCloseable {
             if (rival.isElderThan(self)) {
                 elder.complete(rival);
             } else if (first) {
-                LOG.error("{} It was started later and has to go.", message(node, rival));
+                LOG.error("{} The other process started later and must stop.", message(node, rival));
             }
         });
     }
 
     /**
-     * Returns when nothing else was heard under the node's id for the time given.
-     *
-     * @throws StorageFolderException a refusal, when something was
-     */
+ * Waits for the given time and returns if no other process sends heartbeats with this node id.
+ * @throws StorageFolderException a rejection, if a duplicate is detected
+ */
     void awaitSilence(Duration within) {
         try {
             Incarnation rival = alive.get(within.toMillis(), TimeUnit.MILLISECONDS);
             throw StorageFolderException.refusal(message(node, rival));
         } catch (TimeoutException e) {
-            // silence
+            // No duplicate was detected.
         } catch (ExecutionException e) {
             throw new IllegalStateException(e);
         } catch (InterruptedException e) {
@@ -74,14 +72,15 @@ final class RivalWatch implements AutoCloseable {
         }
     }
 
-    /** Completes, with why, when an elder process lives; on the thread that reads the log. */
+    /**
+ * Returns a future that completes with an error message, on the log reader's thread, when an older duplicate is detected.
+ */
     CompletableFuture<String> refusal() {
         return elder.thenApply(rival -> message(node, rival));
     }
 
     private static String message(NodeId node, Incarnation rival) {
-        return ("node %s runs already, at %s: one of the two has a copied folder or a wrong id."
-                        + " Stop one of them; a copy of a folder cannot serve.")
+        return ("node %s is already running at %s: one process has a copied data directory or a wrong id. Stop one of them; a copied directory cannot be used alongside the original.")
                 .formatted(node, rival.endpoint());
     }
 

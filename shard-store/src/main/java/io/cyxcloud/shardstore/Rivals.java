@@ -7,9 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Which other processes beat as this node, by the heartbeats of the log. A process has at most one
- * heartbeat on its way, so one may still arrive after its end, but two mean that it lives.
- * Remembers a bounded number of processes. Pure; not thread-safe.
+ * Detects other live processes with this node's id from their heartbeats. A process has at most one heartbeat in flight, so one may arrive after it exits, but two prove that it is alive. Tracks a bounded number of processes. Pure; not thread-safe.
  */
 final class Rivals {
     private static final int COUNT_MAX = 16;
@@ -19,15 +17,18 @@ final class Rivals {
     private final Map<Incarnation, Long> sequences = BoundedMaps.fifo(COUNT_MAX);
 
     /**
-     * @param self this process, with each endpoint that it may have
-     * @param endedMs start of a process known to have ended, of which the reader may be behind
-     */
+ * Creates a detector.
+ * @param self this process, once for each endpoint that it may advertise
+ * @param endedMs start time of a process that is known to have ended, whose heartbeats a lagging reader may still see
+ */
     Rivals(Set<Incarnation> self, long endedMs) {
         this.self = Set.copyOf(self);
         this.endedMs = endedMs;
     }
 
-    /** The process that sent this heartbeat, when it is another one and it lives. */
+    /**
+ * Returns the heartbeat's sender if it is another process and is known to be alive.
+ */
     Optional<Incarnation> see(Heartbeat beat) {
         Incarnation from = Incarnation.of(beat);
         if (self.contains(from) || from.startedMs() == endedMs) {

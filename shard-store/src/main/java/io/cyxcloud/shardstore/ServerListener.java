@@ -10,12 +10,13 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * The shard protocol's server as a node's listener.
- *
- * @param at where it listens
+ * The shard server of a node that accepts direct connections.
+ * @param at the listen address
  */
 record ServerListener(ShardServer server, NodeEndpoint at) implements ShardListener {
-    /** One that listens or, where the node has relays, one that is reached there. */
+    /**
+ * Creates a direct listener, or a relayed one if the node has relays configured.
+ */
     static ShardListener of(StorageNodeConfig config, ShardHandler handler, NetThreads threads)
             throws IOException {
         ShardServer server =

@@ -6,9 +6,13 @@ import io.cyxcloud.shardstore.server.ServerStats;
 import java.io.IOException;
 import java.util.Optional;
 
-/** The network side of a node, as the node sees it. */
+/**
+ * The network front end of a storage node.
+ */
 interface ShardListener extends AutoCloseable {
-    /** Makes the network side of a handler; it takes no request before {@link #start}. */
+    /**
+ * Creates the listener for a handler. The listener accepts no requests before {@link #start}.
+ */
     @FunctionalInterface
     interface Factory {
         ShardListener over(ShardHandler handler) throws IOException;
@@ -16,16 +20,21 @@ interface ShardListener extends AutoCloseable {
 
     void start() throws IOException;
 
-    /** Where clients reach the node; empty while they cannot. */
+    /**
+ * Returns the address at which clients reach the node, or empty while it is unreachable.
+ */
     Optional<NodeEndpoint> reachedAt();
 
-    /** Requests being served. */
     int requestsInFlight();
 
-    /** What was seen since the start. */
+    /**
+ * Returns the server's counters since startup.
+ */
     ServerStats stats();
 
-    /** Ends what is in flight, within bounds, and takes nothing new. */
+    /**
+ * Stops accepting requests and waits a bounded time for those in flight.
+ */
     @Override
     void close();
 }

@@ -1,6 +1,8 @@
 package io.cyxcloud.shardstore;
 
-/** What peers ask of a node. */
+/**
+ * The operations that peers can request from a node.
+ */
 public enum ShardOperation {
     PUT,
     GET,

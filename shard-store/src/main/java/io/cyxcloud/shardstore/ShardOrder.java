@@ -3,7 +3,9 @@ package io.cyxcloud.shardstore;
 import io.cyxcloud.events.value.ShardId;
 import java.util.Comparator;
 
-/** The order in which an index has its shards: stream, chunk, index, each unsigned. */
+/**
+ * The sort order of the shard index: by stream, chunk and shard index, each compared as unsigned.
+ */
 final class ShardOrder {
     static final Comparator<ShardId> BY_ID =
             Comparator.<ShardId, Long>comparing(

@@ -25,11 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running storage node: the disk engine, the server in front of it, and what it tells the event
- * log. A put is answered when the shard is durable, whether or not the event log is there; each
- * durable shard becomes a ShardStored sooner or later, also over a crash.
- *
- * <p>Started and closed by one thread; the rest is for any.
+ * A running storage node: the disk engines, the server and the event publishers. A put is acknowledged once the shard is durable, even if the event log is unavailable. Every durable shard eventually produces a ShardStored event, even across a crash.
+ * 
+ * <p>Start and close the node from one thread. All other methods are thread-safe.
  */
 public final class StorageNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StorageNode.class);
@@ -37,7 +35,9 @@ public final class StorageNode implements AutoCloseable {
             Optional.ofNullable(StorageNode.class.getPackage().getImplementationVersion())
                     .orElse("development");
 
-    /** A process that lives has been heard twice by then, even when the log is slow for a while. */
+    /**
+ * A live duplicate is seen twice within this many heartbeat periods, even if the event log is briefly slow.
+ */
     private static final int SILENCE_BEATS = 4;
 
     private final StorageNodeConfig config;
@@ -51,20 +51,15 @@ public final class StorageNode implements AutoCloseable {
     private final CompletableFuture<String> refused = new CompletableFuture<>();
 
     /**
-     * Opens the folders and listens. A folder that was moved or copied since its last start, or
-     * whose machine was started anew, is opened only after {@link #SILENCE_BEATS} heartbeats'
-     * silence of its node.
-     *
-     * @param log stays open; with patient limits, because nobody waits for these facts and they
-     *     must not be lost
-     * @param heartbeats stays open
-     * @param threads event loops, shared by the nodes of a process; stay open
-     * @param listener told of what peers ask
-     * @throws StorageFolderException when a folder is in use, another node's, or unreadable, or the
-     *     node runs elsewhere
-     * @throws IOException when the TLS files or the endpoint cannot be had
-     * @throws IllegalArgumentException when the certificate names another node
-     */
+ * Opens the data directories and starts serving. If a directory was moved or copied, or the machine rebooted, the node first waits {@link #SILENCE_BEATS} heartbeat periods to detect another process with its id.
+ * @param log not closed by the node; should have long timeouts, because no request waits for these events and they must not be lost
+ * @param heartbeats not closed by the node
+ * @param threads event loops shared by the nodes of a process; not closed by the node
+ * @param listener receives completed operations
+ * @throws StorageFolderException if a directory is in use, unreadable or owned by another node, or if the node is already running elsewhere
+ * @throws IOException if the TLS files cannot be read or the endpoint cannot be bound
+ * @throws IllegalArgumentException if the certificate names another node
+ */
     public static StorageNode start(
             StorageNodeConfig config,
             EventLog log,
@@ -148,13 +143,15 @@ public final class StorageNode implements AutoCloseable {
         LOG.info(
                 "node {} {} {}, {} of {} bytes used",
                 config.id(),
-                config.relays().isEmpty() ? "listens on" : "is reached at one of",
+                config.relays().isEmpty() ? "listens on" : "is reachable through one of",
                 config.endpoints(),
                 disks.usedBytes(),
                 disks.capacityBytes());
     }
 
-    /** Begins to take the node's commands from the event log. Called once at most. */
+    /**
+ * Starts consuming this node's commands from the event log. Call at most once.
+ */
     public void obey(KafkaAccess kafka) {
         var _ = opened.add(new NodeCommandFeed(kafka, config.id(), this::carryOut));
     }
@@ -163,27 +160,34 @@ public final class StorageNode implements AutoCloseable {
         deletions.carryOut(command);
     }
 
-    /** The disks, for inventories and checks. */
+    /**
+ * Returns the disks, for inventories and audits.
+ */
     public NodeDisks disks() {
         return disks;
     }
 
-    /** What the network side has seen since the start. */
+    /**
+ * Returns the server's counters since startup.
+ */
     public ServerStats stats() {
         return listener.stats();
     }
 
-    /** Where clients reach it; empty while no relay takes it. */
+    /**
+ * Returns the address at which clients reach the node, or empty while no relay has accepted it.
+ */
     public Optional<NodeEndpoint> reachedAt() {
         return listener.reachedAt();
     }
 
-    /** Requests being served. */
     public int requestsInFlight() {
         return listener.requestsInFlight();
     }
 
-    /** Completes, with why, when the node has stopped because an elder one has its id. */
+    /**
+ * Returns a future that completes with an error message after the node has stopped because an older process has its id.
+ */
     public CompletableFuture<String> refused() {
         return refused;
     }
@@ -194,7 +198,9 @@ public final class StorageNode implements AutoCloseable {
         refused.complete(why);
     }
 
-    /** One that nobody can reach is silent, and so counts as what it is. */
+    /**
+ * Returns the next heartbeat, or empty while the node is unreachable so that membership treats it as down.
+ */
     private Optional<Heartbeat> beat(long sequence) {
         return listener.reachedAt().map(at -> beat(sequence, at));
     }
@@ -212,7 +218,7 @@ public final class StorageNode implements AutoCloseable {
                 listener.requestsInFlight(),
                 start.startedMs(),
                 sequence,
-                // Readers of before the difference was made know only this one.
+                // Older readers predate the separate failure reason and only know this field.
                 switch (health) {
                     case EngineHealth.Healthy() -> "";
                     case EngineHealth.Degraded(String reason) -> reason;
@@ -233,9 +239,8 @@ public final class StorageNode implements AutoCloseable {
     }
 
     /**
-     * Takes nothing new, finishes what is in flight within bounds, lets go of the folder. Shards
-     * whose events the log did not take by then are published after the next start.
-     */
+ * Stops accepting requests, waits a bounded time for those in flight and unlocks the directories. Events that the log has not yet accepted are published after the next start.
+ */
     @Override
     public void close() {
         if (opened.close()) {

@@ -9,16 +9,13 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * One storage node.
- *
- * @param endpoint where it listens, and where others reach it, unless it has relays
- * @param relays where others reach it when it takes no connections, in the order of preference;
- *     then it does not listen
- * @param dataDirs its folders, one a disk, made when missing; they belong to this node id from then
- *     on
- * @param tls its certificate names {@code cyx://node/ID}
- * @param engine bounds of the engine of each disk, the capacity among them
- * @param limits the other bounds
+ * The configuration of one storage node.
+ * @param endpoint the listen and advertised address; unused if relays are configured
+ * @param relays relays in order of preference, for a node that cannot accept connections; if not empty, the node does not listen
+ * @param dataDirs one directory per disk; created if missing and permanently bound to this node id
+ * @param tls the certificate must name {@code cyx://node/ID}
+ * @param engine limits of each disk's engine, including its capacity
+ * @param limits all other limits
  */
 public record StorageNodeConfig(
         NodeId id,
@@ -37,12 +34,16 @@ public record StorageNodeConfig(
         }
     }
 
-    /** All places where it may be reached: one at a time. */
+    /**
+ * Returns the endpoints that the node may advertise. It uses one at a time.
+ */
     List<NodeEndpoint> endpoints() {
         return relays.isEmpty() ? List.of(endpoint) : relays;
     }
 
-    /** With one disk and the default bounds. */
+    /**
+ * Returns a configuration with one disk and the default limits.
+ */
     public static StorageNodeConfig of(
             NodeId id,
             NodeLocation location,

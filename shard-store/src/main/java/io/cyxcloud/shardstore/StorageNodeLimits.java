@@ -4,13 +4,12 @@ import io.cyxcloud.shardstore.server.ServerLimits;
 import java.time.Duration;
 
 /**
- * The bounds of a storage node, beside those of its engine.
- *
- * @param server what it takes on before it answers BUSY
- * @param readThreads threads that read the disk
- * @param readQueueCountMax reads that wait for one; beyond it BUSY
- * @param unpublishedCountMax shards stored and not yet in the event log; beyond it puts get BUSY
- * @param heartbeatPeriod how often the node says that it lives
+ * The limits of a storage node, apart from those of its engine.
+ * @param server admission limits, above which requests get BUSY
+ * @param readThreads number of disk read threads
+ * @param readQueueCountMax maximum queued reads; further reads get BUSY
+ * @param unpublishedCountMax maximum stored shards not yet published to the event log; further puts get BUSY
+ * @param heartbeatPeriod interval between heartbeats
  */
 public record StorageNodeLimits(
         ServerLimits server,
@@ -27,13 +26,17 @@ public record StorageNodeLimits(
         positive("heartbeatPeriod in ms", heartbeatPeriod.toMillis());
     }
 
-    /** 2 readers, 1,024 reads and 10,000 events waiting, a heartbeat each second. */
+    /**
+ * Returns the defaults: 2 read threads, 1,024 queued reads, 10,000 unpublished events and one heartbeat per second.
+ */
     public static StorageNodeLimits standard() {
         return new StorageNodeLimits(
                 ServerLimits.standard(), 2, 1024, 10_000, Duration.ofSeconds(1));
     }
 
-    /** For one of many nodes in a process: 32 MiB in flight and 1 reader each. */
+    /**
+ * Returns limits for a node that shares its process with many others: 32 MiB in flight and 1 read thread.
+ */
     public static StorageNodeLimits ofOneOfMany() {
         ServerLimits server =
                 new ServerLimits(
@@ -41,7 +44,6 @@ public record StorageNodeLimits(
         return new StorageNodeLimits(server, 1, 256, 10_000, Duration.ofSeconds(1));
     }
 
-    /** The same with another heartbeat. */
     public StorageNodeLimits with(Duration period) {
         return new StorageNodeLimits(
                 server, readThreads, readQueueCountMax, unpublishedCountMax, period);

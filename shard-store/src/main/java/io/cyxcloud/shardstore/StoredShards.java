@@ -28,9 +28,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /**
- * What the server asks, answered from the disks. Called on event loops: disk reads go to a few
- * threads behind a bounded queue, full means BUSY. A read that finds a shard missing or damaged
- * makes that a fact, too.
+ * Serves shard requests from the node's disks. Methods are called on event loops, so disk reads run on a small thread pool and fail with BUSY when its queue is full. A read that finds a shard missing or corrupt also reports it to the event log.
  */
 final class StoredShards implements ShardHandler, AutoCloseable {
     private static final int BUSY_RETRY_MS = 50;
@@ -64,12 +62,12 @@ final class StoredShards implements ShardHandler, AutoCloseable {
         if (disks.isSaturated()) {
             payload.release();
             return CompletableFuture.failedFuture(
-                    busy("the event log is behind with " + self + "'s shards"));
+                    busy("node " + self + " has too many shard events waiting for the event log"));
         }
         if (disks.count() == 1) {
             return disks.put(id, payload, blake3);
         }
-        // Which disk has it is asked of indexes, which may read the disk.
+        // Finding the shard's disk requires index lookups, which may block on disk reads.
         CompletableFuture<Void> answer = new CompletableFuture<>();
         try {
             readers.execute(() -> {
@@ -113,12 +111,16 @@ final class StoredShards implements ShardHandler, AutoCloseable {
                 });
     }
 
-    /** How long reads of gateways took since the last look, waiting for a thread included. */
+    /**
+ * Returns the latencies of gateway reads since the last call, including queue time.
+ */
     LatencyWindow.Taken takeGatewayReads() {
         return gatewayReads.take();
     }
 
-    /** What gateways asked for and got since the last look. */
+    /**
+ * Returns the bytes served to gateways since the last call.
+ */
     long takeGatewayReadBytes() {
         return gatewayReadBytes.sumThenReset();
     }
@@ -210,7 +212,9 @@ final class StoredShards implements ShardHandler, AutoCloseable {
         return new ShardException(ShardFailure.BUSY, why, BUSY_RETRY_MS, null);
     }
 
-    /** Ends the reading threads, once they have done what is queued. */
+    /**
+ * Stops the read threads after they finish the queued work.
+ */
     @Override
     public void close() {
         readers.shutdown();

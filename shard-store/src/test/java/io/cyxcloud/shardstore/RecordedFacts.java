@@ -10,7 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/** An event log in memory, which may be away. */
+/**
+ * An in-memory event log that can simulate an outage.
+ */
 final class RecordedFacts implements ShardFacts, Heartbeats {
     final List<ShardEvent> events = new CopyOnWriteArrayList<>();
     final List<Heartbeat> heartbeats = new CopyOnWriteArrayList<>();

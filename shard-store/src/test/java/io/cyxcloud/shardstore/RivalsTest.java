@@ -14,7 +14,9 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two processes of one node id know of each other, and which of them goes. */
+/**
+ * Tests how two processes with one node id detect each other and decide which one stops.
+ */
 final class RivalsTest {
     private static final Incarnation SELF = at(1000, 7001);
 

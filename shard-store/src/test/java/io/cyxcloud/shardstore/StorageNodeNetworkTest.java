@@ -40,7 +40,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A whole node, asked over mutual TLS. */
+/**
+ * Tests a complete node over mutual TLS.
+ */
 final class StorageNodeNetworkTest {
     private static final NodeId ID = new NodeId("n1");
     private static final ShardId SHARD =
@@ -118,7 +120,7 @@ final class StorageNodeNetworkTest {
                                 TransportConfig.of(Transport.QUIC));
                 StorageNode node = start(config, threads)) {
             for (int i = 0; i < 7; i++) {
-                // the first half of the unsigned range and the second
+                // Use ids from both halves of the unsigned range.
                 StreamId stream = new StreamId(new UUID(i < 4 ? i : -i, 9));
                 ids.add(new ShardId(new ChunkId(stream, i), i));
                 byte[] bytes = new byte[70_000 + i];

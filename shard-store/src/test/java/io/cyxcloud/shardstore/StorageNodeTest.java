@@ -66,7 +66,9 @@ final class StorageNodeTest {
                     Duration.ofMillis(20),
                     Duration.ofMillis(50));
 
-    /** A server without a network. */
+    /**
+ * A listener that does not use the network.
+ */
     private static final class Wire implements ShardListener {
         final ShardHandler handler;
         volatile Optional<NodeEndpoint> reachedAt;
@@ -365,7 +367,7 @@ final class StorageNodeTest {
                                             .count()
                                     > 2);
         }
-        assertThat(node.refused()).as("it is no rival of its own").isNotDone();
+        assertThat(node.refused()).as("the node does not detect itself as a duplicate").isNotDone();
         assertThat(facts.heartbeats)
                 .extracting(Heartbeat::sequence)
                 .startsWith(1L, 2L, 3L)
@@ -382,7 +384,7 @@ final class StorageNodeTest {
 
         assertThatThrownBy(() -> start(new NodeId("other")))
                 .isInstanceOf(StorageFolderException.class)
-                .hasMessage("folder " + folder + " belongs to node 'dc1-r1-n1', not to other");
+                .hasMessage("directory " + folder + " belongs to node 'dc1-r1-n1', not to other");
     }
 
     private void startOnThreeDisks() throws IOException {
@@ -472,7 +474,7 @@ final class StorageNodeTest {
                 .until(() ->
                         facts.heartbeats.getLast().degradedReason().contains("disk lost")
                                 && facts.heartbeats.getLast().failedReason().isEmpty());
-        // The others take what was on it, and everything else.
+        // The remaining disks accept the lost shards and new ones.
         putPatiently(0, 50);
         for (int number = 0; number < 50; number++) {
             assertThat(isThere(number)).isTrue();
@@ -481,7 +483,7 @@ final class StorageNodeTest {
         assertThat(facts.events.stream().filter(e -> e instanceof ShardMissing))
                 .hasSameSizeAs(held);
 
-        Files.writeString(dead, "not a folder");
+        Files.writeString(dead, "not a directory");
         facts.events.clear();
         start();
         held.forEach(this::awaitMissing);
@@ -508,7 +510,7 @@ final class StorageNodeTest {
         node.close();
         Path lost = folders.get(1).resolve("segments");
         Files.move(lost, lost.resolveSibling("gone"));
-        Files.writeString(lost, "not a folder");
+        Files.writeString(lost, "not a directory");
         facts.heartbeats.clear();
 
         start();
@@ -545,10 +547,10 @@ final class StorageNodeTest {
                                 () -> NOW,
                                 handler -> new Wire(handler, 7002)))
                 .isInstanceOf(StorageFolderException.class)
-                .hasMessageStartingWith("node dc1-r1-n1 runs already, at 127.0.0.1:7001");
+                .hasMessageStartingWith("node dc1-r1-n1 is already running at 127.0.0.1:7001");
         assertThat(isThere(1)).isTrue();
 
-        // Once the other has ended the copy is as good as what it was copied from.
+        // The copy can be used once the original process has stopped.
         node.close();
         StorageNode.start(
                         config(ID, List.of(copy), 7002),

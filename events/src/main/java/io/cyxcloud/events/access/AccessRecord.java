@@ -1,27 +1,25 @@
 package io.cyxcloud.events.access;
 
 /**
- * A request to a gateway and what became of it. Texts are empty where there is nothing to say.
- *
- * @param requestId as the answer's header and the gateway's log lines have it
- * @param atMs when its head had come, Unix ms
- * @param durationUs until the last byte of the answer was handed over, microseconds
- * @param method of HTTP
- * @param operation what it asked for: put_object, get_object and so on; empty when it was refused
- *     before that was known
- * @param bucket name
- * @param key of the object
- * @param target path and query as they were sent, cut at 1,024 characters; without signatures
- * @param status of the answer
- * @param errorCode S3's
- * @param cutOff whether the client has not got all of the answer
- * @param bytesIn of the body, read
- * @param bytesOut of the answer's body
- * @param requester owner id of who signed it
- * @param accessKey with which it was signed
- * @param sourceAddress of the connection
- * @param secure whether it came over TLS
- * @param userAgent cut at 256 characters
+ * One access log entry: a request to a gateway and its outcome. Strings that do not apply are empty.
+ * @param requestId request id, as in the response header and the gateway's log
+ * @param atMs time at which the request headers arrived, Unix ms
+ * @param durationUs time until the last response byte was written, in microseconds
+ * @param method HTTP method
+ * @param operation S3 operation, such as put_object; empty if the request was rejected before it was routed
+ * @param bucket bucket name
+ * @param key object key
+ * @param target path and query as sent, without signatures, truncated to 1,024 characters
+ * @param status HTTP status of the response
+ * @param errorCode S3 error code
+ * @param cutOff whether the client received only part of the response
+ * @param bytesIn request body bytes read
+ * @param bytesOut response body bytes
+ * @param requester owner id of the signer
+ * @param accessKey access key that signed the request
+ * @param sourceAddress remote address of the connection
+ * @param secure whether the request used TLS
+ * @param userAgent User-Agent header, truncated to 256 characters
  */
 public record AccessRecord(
         String requestId,

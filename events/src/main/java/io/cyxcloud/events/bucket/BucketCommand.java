@@ -6,20 +6,22 @@ import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
 import org.jspecify.annotations.Nullable;
 
-/** Commands of {@code cyx.bucket-commands}. Times are Unix ms taken by the sender. */
+/**
+ * Commands of {@code cyx.bucket-commands}. Times are Unix ms from the sender's clock.
+ */
 public sealed interface BucketCommand {
     CommandId commandId();
 
-    /** The bucket's name, which is the record key. */
+    /**
+ * Returns the bucket name, which is the record key.
+ */
     String name();
 
     /**
-     * Creates a bucket that nobody has.
-     *
-     * @param objectLock whether it is versioned and has object lock from its beginning
-     * @param ownerBucketsMax the command is rejected if the owner already has this many buckets; 0
-     *     for no limit. It is part of the command so that a replay does not depend on configuration
-     */
+ * Creates a bucket under an unused name.
+ * @param objectLock whether the bucket is created with versioning and object lock enabled
+ * @param ownerBucketsMax the command is rejected if the owner already has this many buckets; 0 for no limit. It is part of the command so that a replay does not depend on configuration
+ */
     record CreateBucket(
             CommandId commandId,
             String name,
@@ -30,7 +32,9 @@ public sealed interface BucketCommand {
             boolean objectLock,
             long ownerBucketsMax)
             implements BucketCommand {
-        /** Without a bucket limit. */
+        /**
+ * Creates the command without a bucket limit.
+ */
         public CreateBucket(
                 CommandId commandId,
                 String name,
@@ -42,7 +46,9 @@ public sealed interface BucketCommand {
             this(commandId, name, bucket, owner, location, atMs, objectLock, 0);
         }
 
-        /** Without object lock. */
+        /**
+ * Creates the command without object lock or a bucket limit.
+ */
         public CreateBucket(
                 CommandId commandId,
                 String name,
@@ -54,33 +60,39 @@ public sealed interface BucketCommand {
         }
     }
 
-    /** About the settings of a bucket that the sender has looked up. */
+    /**
+ * A command that changes the settings of a bucket that the sender has looked up.
+ */
     sealed interface OfBucket extends BucketCommand {
         /**
-         * The bucket that is meant: one that has been created by the same name since is another.
-         * Null from older software: whichever has the name.
-         */
+ * Returns the id of the target bucket, so that the command cannot affect a bucket re-created under the same name. Older software sends null, which matches any bucket with that name.
+ */
         @Nullable BucketId bucket();
     }
 
-    /** First step of a deletion; or a later attempt that takes over from the one before. */
+    /**
+ * Starts a bucket deletion, or supersedes an earlier deletion attempt.
+ */
     record BeginBucketDeletion(CommandId commandId, String name, DeletionId deletion, long atMs)
             implements BucketCommand {}
 
-    /** Every partition is sealed by this deletion and empty. */
+    /**
+ * Completes a bucket deletion after it has fenced every object partition and found all of them empty.
+ */
     record FinishBucketDeletion(CommandId commandId, String name, DeletionId deletion, long atMs)
             implements BucketCommand {}
 
-    /** Some partition is not empty, or the attempt was given up. */
+    /**
+ * Cancels a bucket deletion because a partition is not empty or the attempt was abandoned.
+ */
     record CancelBucketDeletion(CommandId commandId, String name, DeletionId deletion, long atMs)
             implements BucketCommand {}
 
     /**
-     * Sets a configuration document, or removes it.
-     *
-     * @param document null to remove it
-     * @param after the last command that changed the bucket, or it is refused; null for whichever
-     */
+ * Sets or removes a bucket configuration document.
+ * @param document the new document; null to remove it
+ * @param after the command is rejected unless this was the last command to change the bucket; null for no condition
+ */
     record ConfigureBucket(
             CommandId commandId,
             String name,
@@ -90,7 +102,9 @@ public sealed interface BucketCommand {
             @Nullable BucketId bucket,
             @Nullable CommandId after)
             implements OfBucket {
-        /** Whatever there was before. */
+        /**
+ * Creates an unconditional command.
+ */
         public ConfigureBucket(
                 CommandId commandId,
                 String name,
@@ -102,7 +116,9 @@ public sealed interface BucketCommand {
         }
     }
 
-    /** Enables or suspends versioning. It holds once every object partition was told. */
+    /**
+ * Enables or suspends versioning. The change is in effect once every object partition has applied it.
+ */
     record SetBucketVersioning(
             CommandId commandId,
             String name,
@@ -111,7 +127,9 @@ public sealed interface BucketCommand {
             @Nullable BucketId bucket)
             implements OfBucket {}
 
-    /** Lets versions be protected, for ever; sets what new ones get. Needs versioning. */
+    /**
+ * Permanently enables object lock and sets the default retention. Requires versioning.
+ */
     record SetObjectLock(
             CommandId commandId,
             String name,
@@ -120,7 +138,9 @@ public sealed interface BucketCommand {
             @Nullable BucketId bucket)
             implements OfBucket {}
 
-    /** Every object partition has the rules of this revision. */
+    /**
+ * Confirms that every object partition has applied this revision of the bucket rules.
+ */
     record ConfirmBucketRules(
             CommandId commandId, String name, BucketId bucket, long revision, long atMs)
             implements BucketCommand {}

@@ -33,10 +33,9 @@ public sealed interface BucketEvent {
             implements BucketEvent {}
 
     /**
-     * A configuration document was set, or removed.
-     *
-     * @param document null when it was removed
-     */
+ * A bucket configuration document was set or removed.
+ * @param document the new document; null if it was removed
+ */
     record BucketConfigured(
             CommandId commandId,
             String name,
@@ -50,7 +49,9 @@ public sealed interface BucketEvent {
             CommandId commandId, String name, BucketId bucket, BucketRules rules, long atMs)
             implements BucketEvent {}
 
-    /** Every object partition has the rules of this revision. */
+    /**
+ * Every object partition has applied this revision of the bucket rules.
+ */
     record BucketRulesAnnounced(
             CommandId commandId, String name, BucketId bucket, long revision, long atMs)
             implements BucketEvent {}

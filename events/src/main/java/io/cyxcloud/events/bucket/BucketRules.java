@@ -3,31 +3,34 @@ package io.cyxcloud.events.bucket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the object decider must know of a bucket.
- *
- * @param revision counts changes, from 1; 0 for a bucket without any
- * @param objectLock whether its versions may have retention and legal hold; never taken back
- * @param defaultRetention what new versions get when their writer says nothing
+ * The versioning and object lock settings of a bucket, which the object decider needs.
+ * @param revision change counter, starting at 1; 0 if the rules were never changed
+ * @param objectLock whether versions may have a retention or a legal hold; cannot be disabled again
+ * @param defaultRetention retention for new versions whose writer specifies none; null for no default
  */
 public record BucketRules(
         long revision,
         BucketVersioning versioning,
         boolean objectLock,
         @Nullable DefaultRetention defaultRetention) {
-    /** A bucket as it is made. */
+    /**
+ * The rules of a newly created bucket.
+ */
     public static final BucketRules NONE =
             new BucketRules(0, BucketVersioning.UNVERSIONED, false, null);
 
     public BucketRules {
         if (objectLock && versioning != BucketVersioning.ENABLED) {
-            throw new IllegalArgumentException("object lock without versioning");
+            throw new IllegalArgumentException("object lock requires versioning");
         }
         if (defaultRetention != null && !objectLock) {
-            throw new IllegalArgumentException("a default retention without object lock");
+            throw new IllegalArgumentException("a default retention requires object lock");
         }
     }
 
-    /** Whether it is or was versioned: a key may have more than one version. */
+    /**
+ * Returns whether versioning is or was enabled, so that a key may have several versions.
+ */
     public boolean isVersioned() {
         return versioning != BucketVersioning.UNVERSIONED;
     }

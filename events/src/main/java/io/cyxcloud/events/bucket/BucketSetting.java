@@ -1,9 +1,7 @@
 package io.cyxcloud.events.bucket;
 
 /**
- * The documents that a bucket can be configured with; kept as they were given, but for those that
- * object partitions are told: a {@link Lifecycle} and {@link
- * io.cyxcloud.events.notification.BucketNotifications} are in the log's format.
+ * The kinds of bucket configuration document. Documents are stored as submitted, except those that object partitions apply: {@link Lifecycle} and {@link io.cyxcloud.events.notification.BucketNotifications} are stored in the log's format.
  */
 public enum BucketSetting {
     TAGGING,
@@ -20,10 +18,14 @@ public enum BucketSetting {
     REPLICATION,
     ACCELERATE,
     REQUEST_PAYMENT,
-    /** No setting of S3: an operator's, a {@link io.cyxcloud.events.value.Quota}. */
+    /**
+ * A {@link io.cyxcloud.events.value.Quota} set by an operator. Not an S3 setting.
+ */
     QUOTA,
     INVENTORY;
 
-    /** Bytes of a document. S3's largest, a lifecycle of 1,000 rules, stays below. */
+    /**
+ * Maximum document size. S3's largest document, a lifecycle with 1,000 rules, fits.
+ */
     public static final int DOCUMENT_BYTES_MAX = 256 << 10;
 }

@@ -1,6 +1,8 @@
 package io.cyxcloud.events.bucket;
 
-/** S3's versioning states; none leads back to the first. */
+/**
+ * S3's versioning states. A bucket never returns to UNVERSIONED.
+ */
 public enum BucketVersioning {
     UNVERSIONED,
     ENABLED,

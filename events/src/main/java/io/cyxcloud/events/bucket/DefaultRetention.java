@@ -6,8 +6,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 
 /**
- * The retention that a new version gets when its writer gives none. Exactly one of {@code days} and
- * {@code years} is set; a year ends on the same day of the calendar, in UTC.
+ * The retention of new versions whose writer specifies none. Exactly one of {@code days} and {@code years} is nonzero. Years are calendar years in UTC.
  */
 public record DefaultRetention(LockMode mode, int days, int years) {
     /** S3's limits. */
@@ -17,14 +16,16 @@ public record DefaultRetention(LockMode mode, int days, int years) {
 
     public DefaultRetention {
         if (days < 0 || days > DAYS_MAX || years < 0 || years > YEARS_MAX) {
-            throw new IllegalArgumentException(days + " days, " + years + " years");
+            throw new IllegalArgumentException("default retention out of range: " + days + " days, " + years + " years");
         }
         if ((days == 0) == (years == 0)) {
-            throw new IllegalArgumentException("a default retention is in days or in years");
+            throw new IllegalArgumentException("a default retention must specify either days or years");
         }
     }
 
-    /** The retention of a version that is written then. */
+    /**
+ * Returns the retention of a version written at the given time, Unix ms.
+ */
     public Retention from(long atMs) {
         return new Retention(
                 mode,

@@ -4,12 +4,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a lifecycle rule is about; every part that is given has to hold.
- *
- * @param prefix that keys begin with; null where none was given
- * @param tags that an object has, among others
- * @param sizeAboveBytes that an object is larger than
- * @param sizeBelowBytes that an object is smaller than
+ * Selects the objects that a lifecycle rule applies to. All specified conditions must match.
+ * @param prefix required key prefix; null if unspecified
+ * @param tags tags that the object must have; it may have others
+ * @param sizeAboveBytes exclusive lower bound on the object size; null if unspecified
+ * @param sizeBelowBytes exclusive upper bound on the object size; null if unspecified
  */
 public record LifecycleFilter(
         @Nullable String prefix,
@@ -20,7 +19,9 @@ public record LifecycleFilter(
         tags = Map.copyOf(tags);
     }
 
-    /** Keys that begin so; all of them for null. */
+    /**
+ * Returns a filter for keys with the given prefix, or for all keys if it is null.
+ */
     public static LifecycleFilter ofPrefix(@Nullable String prefix) {
         return new LifecycleFilter(prefix, Map.of(), null, null);
     }
@@ -29,7 +30,9 @@ public record LifecycleFilter(
         return prefix == null || key.startsWith(prefix);
     }
 
-    /** Whether an object is meant; a delete marker has no tags and no bytes. */
+    /**
+ * Returns whether an object matches. A delete marker has no tags and size 0.
+ */
     public boolean matches(String key, Map<String, String> ofObject, long sizeBytes) {
         return matches(key)
                 && ofObject.entrySet().containsAll(tags.entrySet())

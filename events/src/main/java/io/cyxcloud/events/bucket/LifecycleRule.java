@@ -3,17 +3,14 @@ package io.cyxcloud.events.bucket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happens when to the objects and uploads that a filter takes.
- *
- * @param id distinct among the rules
- * @param enabled whether it has any effect
- * @param ownPrefix whether it was written in S3's older form: a prefix in the rule instead of a
- *     filter
- * @param expiration when current versions go; null for never
- * @param noncurrentDays after how many days a version goes that is not current any more; 0 for
- *     never
- * @param newerNoncurrent how many of them stay whatever their age, the newest
- * @param abortDays after how many days an upload is aborted that was not completed; 0 for never
+ * A lifecycle rule: when the objects and uploads that match a filter expire.
+ * @param id rule id, unique within the bucket
+ * @param enabled whether the rule is in effect
+ * @param ownPrefix whether the rule uses S3's legacy form, with a prefix instead of a filter
+ * @param expiration when current versions expire; null for never
+ * @param noncurrentDays days after which a noncurrent version expires; 0 for never
+ * @param newerNoncurrent number of newest noncurrent versions to keep regardless of age
+ * @param abortDays days after which an incomplete multipart upload is aborted; 0 for never
  */
 public record LifecycleRule(
         String id,
@@ -29,26 +26,30 @@ public record LifecycleRule(
 
     public static final int NEWER_NONCURRENT_MAX = 100;
 
-    /** When current versions go. */
+    /**
+ * Specifies when current versions expire.
+ */
     public sealed interface Expiration {}
 
-    /** So many days after they were written. */
+    /**
+ * Current versions expire a number of days after they were written.
+ */
     public record AfterDays(int days) implements Expiration {}
 
-    /** From a day on, a midnight in UTC. */
+    /**
+ * Current versions expire from a given date, which is a midnight UTC.
+ */
     public record OnDate(long fromMs) implements Expiration {}
 
     /**
-     * Never; but delete markers do when no other version of their key is left. The other two take
-     * those as well.
-     *
-     * @param removed false where the rule says that they stay
-     */
+ * Objects never expire, but a delete marker is removed once it is the only version of its key. The other two kinds of expiration also remove such markers.
+ * @param removed false if the rule explicitly keeps the markers
+ */
     public record LoneMarkers(boolean removed) implements Expiration {}
 
     public LifecycleRule {
         if (noncurrentDays < 0 || newerNoncurrent < 0 || abortDays < 0) {
-            throw new IllegalArgumentException("a lifecycle rule with a negative number");
+            throw new IllegalArgumentException("lifecycle rule days and counts must not be negative");
         }
     }
 }

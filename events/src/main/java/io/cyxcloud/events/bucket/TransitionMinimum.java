@@ -1,6 +1,8 @@
 package io.cyxcloud.events.bucket;
 
-/** Which objects are too small to be moved to another storage class, by S3's names. */
+/**
+ * S3's options for the minimum size of an object that may transition to another storage class.
+ */
 public enum TransitionMinimum {
     ALL_STORAGE_CLASSES_128K,
     VARIES_BY_STORAGE_CLASS

@@ -1,11 +1,9 @@
 package io.cyxcloud.events.checksum;
 
 /**
- * S3's CRCs, as polynomials over GF(2): the CRC of two messages in a row follows from their CRCs
- * and the second one's length. Taking in n more bytes multiplies what was before by x^(8n) modulo
- * the CRC's polynomial; that all three begin and end with an exclusive or of all ones cancels out.
- *
- * <p>Values are reflected, as everywhere: the coefficient of x^0 is the highest of the CRC's bits.
+ * Combines S3's CRCs using polynomial arithmetic over GF(2). The CRC of two concatenated messages follows from their CRCs and the length of the second. Appending n bytes multiplies the previous CRC by x^(8n) modulo the CRC polynomial. The initial and final XOR with all ones, which all three algorithms use, cancel out.
+ * 
+ * <p>Values are bit-reflected, as usual: the coefficient of x^0 is the highest bit.
  */
 public enum Crc {
     CRC32(32, 0xEDB88320L),
@@ -25,19 +23,19 @@ public enum Crc {
     }
 
     /**
-     * The CRC of one message after the other. Takes a time that grows with the logarithm of the
-     * length.
-     *
-     * @param secondLengthBytes length of the second message
-     */
+ * Returns the CRC of the concatenation of two messages, in time logarithmic in the length.
+ * @param secondLengthBytes length of the second message
+ */
     public long combine(long first, long second, long secondLengthBytes) {
         if (secondLengthBytes < 0) {
-            throw new IllegalArgumentException(secondLengthBytes + " bytes");
+            throw new IllegalArgumentException("negative length: " + secondLengthBytes + " bytes");
         }
         return times(first, shift(secondLengthBytes)) ^ second;
     }
 
-    /** x^(8 n) modulo the polynomial, by squaring. */
+    /**
+ * Computes x^(8n) modulo the polynomial by repeated squaring.
+ */
     private long shift(long lengthBytes) {
         long power = 1L << (bits - 1 - Byte.SIZE); // x^8
         long product = 1L << (bits - 1); // 1
@@ -50,7 +48,9 @@ public enum Crc {
         return product;
     }
 
-    /** The product of two polynomials modulo this CRC's. */
+    /**
+ * Multiplies two polynomials modulo the CRC polynomial.
+ */
     private long times(long a, long b) {
         long product = 0;
         long shifted = b;

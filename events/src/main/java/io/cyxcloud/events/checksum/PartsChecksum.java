@@ -14,15 +14,16 @@ import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
 
-/** The checksum of an object from those of its parts, by S3's rules. */
+/**
+ * Computes the checksum of a multipart object from its part checksums, following S3's rules.
+ */
 public final class PartsChecksum {
     private PartsChecksum() {}
 
     /**
-     * In Base64, as S3 gives it; a composite one ends in "-" and the number of parts.
-     *
-     * @return empty when a part has no checksum of the algorithm
-     */
+ * Returns the object checksum in Base64. A composite checksum ends in "-" and the part count.
+ * @return empty if a part has no checksum of the upload's algorithm
+ */
     public static Optional<String> of(UploadChecksum rule, List<UploadPart> parts) {
         List<byte[]> values = values(rule, parts);
         if (values.isEmpty()) {
@@ -36,7 +37,9 @@ public final class PartsChecksum {
                 });
     }
 
-    /** Those of the parts, one after the other; empty when a part has none of the algorithm. */
+    /**
+ * Concatenates the part checksums. The result is empty if a part has no checksum of the upload's algorithm.
+ */
     public static Bytes each(UploadChecksum rule, List<UploadPart> parts) {
         List<byte[]> values = values(rule, parts);
         ByteBuffer all = ByteBuffer.allocate(values.stream().mapToInt(v -> v.length).sum());
@@ -57,7 +60,7 @@ public final class PartsChecksum {
     }
 
     private static byte[] combined(Crc crc, List<byte[]> values, List<UploadPart> parts) {
-        long all = 0; // of no bytes
+        long all = 0; // CRC of the empty message
         for (int i = 0; i < values.size(); i++) {
             all = crc.combine(all, number(values.get(i)), parts.get(i).sizeBytes());
         }
@@ -70,7 +73,7 @@ public final class PartsChecksum {
             case "CRC32C" -> summed(new CRC32C(), values);
             case "SHA1" -> digested("SHA-1", values);
             case "SHA256" -> digested("SHA-256", values);
-            default -> throw new IllegalArgumentException(algorithm + " of checksums");
+            default -> throw new IllegalArgumentException("no composite checksum for algorithm " + algorithm);
         };
     }
 
@@ -85,7 +88,7 @@ public final class PartsChecksum {
             values.forEach(digest::update);
             return digest.digest();
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // every JDK has it
+            throw new IllegalStateException(e); // every JDK provides these algorithms
         }
     }
 

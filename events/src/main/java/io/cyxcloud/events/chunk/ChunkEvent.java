@@ -4,25 +4,28 @@ import io.cyxcloud.events.value.ChunkId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Events of {@code cyx.chunk-events}: what placements and acknowledgements add up to. */
+/**
+ * Events of {@code cyx.chunk-events}: changes in chunk health, derived from placements and acknowledgements.
+ */
 public sealed interface ChunkEvent {
     ChunkId chunk();
 
-    /** For the first time as many shards are acknowledged as the write quorum asks. */
+    /**
+ * The chunk reached its write quorum for the first time.
+ */
     record QuorumSatisfied(ChunkId chunk, int storedCount) implements ChunkEvent {}
 
-    /** All shards are acknowledged, and on nodes that have not failed. */
+    /**
+ * All shards of the chunk are acknowledged by nodes that have not failed.
+ */
     record ChunkComplete(ChunkId chunk) implements ChunkEvent {}
 
     /**
-     * Shards are gone, or their nodes failed, or they were never acknowledged and had time to be;
-     * told again whenever the numbers change.
-     *
-     * @param missing as in {@link ChunkHealth}; empty when what was missing is back, and the rest
-     *     was never acknowledged
-     * @param leftCount shards left
-     * @param survey what repair has to know; null in records of older software
-     */
+ * The chunk is missing shards: they were lost, their nodes failed, or they were not acknowledged in time. Emitted again whenever the numbers change.
+ * @param missing indexes of the missing shards; empty if those are back and the rest were never acknowledged
+ * @param leftCount number of available shards
+ * @param survey the chunk layout that repair needs; null in records from older software
+ */
     record ChunkDegraded(
             ChunkId chunk, List<Integer> missing, int leftCount, @Nullable ChunkSurvey survey)
             implements ChunkEvent {
@@ -30,26 +33,26 @@ public sealed interface ChunkEvent {
             missing = List.copyOf(missing);
         }
 
-        /** Without a survey. */
+        /**
+ * Creates the event without a layout.
+ */
         public ChunkDegraded(ChunkId chunk, List<Integer> missing, int leftCount) {
             this(chunk, missing, leftCount, null);
         }
 
-        /** For those who only count. */
+        /**
+ * Returns a copy without the layout, for consumers that need only the counts.
+ */
         public ChunkDegraded withoutSurvey() {
             return new ChunkDegraded(chunk, missing, leftCount);
         }
     }
 
     /**
-     * Some of the shards that are left are on draining nodes only, or only on the node that they
-     * were ordered away from, and are to be copied elsewhere. Told again whenever they change, to
-     * none in the end, and after each ChunkComplete and ChunkDegraded of which that is true:
-     * without it, none are.
-     *
-     * @param leaving as in {@link ChunkHealth}
-     * @param leftCount shards left, these among them
-     */
+ * Some available shards must be copied elsewhere, because they exist only on draining nodes or on the source node of a move. Emitted whenever the set changes, including to empty. It is repeated after each ChunkComplete and ChunkDegraded, which otherwise reset the set to empty.
+ * @param leaving indexes of the shards to copy, ascending
+ * @param leftCount number of available shards, including those to copy
+ */
     record ShardsLeaving(ChunkId chunk, List<Integer> leaving, int leftCount, ChunkSurvey survey)
             implements ChunkEvent {
         public ShardsLeaving {
@@ -57,18 +60,19 @@ public sealed interface ChunkEvent {
         }
     }
 
-    /** What is left does not give the chunk; goes with each ChunkDegraded of which that is true. */
+    /**
+ * The available shards are not enough to decode the chunk. Accompanies each ChunkDegraded for which this is true.
+ */
     record ChunkLost(ChunkId chunk, int leftCount) implements ChunkEvent {}
 
     /**
-     * An alarm: the object is committed, and the log does not show the write quorum for this chunk
-     * although it had time to.
-     *
-     * @param storedCount the most shards that were acknowledged at one time; 0 also when there is
-     *     no placement
-     */
+ * Alarm: the object is committed, but the log does not show a write quorum for this chunk within the time allowed.
+ * @param storedCount highest number of shards acknowledged at one time; 0 if there is no placement
+ */
     record QuorumMissing(ChunkId chunk, int storedCount) implements ChunkEvent {}
 
-    /** Nobody needs the chunk any more, nor will: its shards are being deleted. */
+    /**
+ * The chunk is permanently unreferenced, and its shards are being deleted.
+ */
     record ChunkReleased(ChunkId chunk) implements ChunkEvent {}
 }

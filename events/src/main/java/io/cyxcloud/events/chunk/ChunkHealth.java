@@ -3,14 +3,10 @@ package io.cyxcloud.events.chunk;
 import java.util.List;
 
 /**
- * How much of a chunk is left. A shard counts while a node that has not failed acknowledged it and
- * has not lost it since.
- *
- * @param missing indexes of shards that are left nowhere although they were acknowledged, or whose
- *     node failed before it acknowledged, or that were not acknowledged in time; in order
- * @param leftCount shards that are left; those that are neither left nor missing are on their way
- * @param leaving indexes of shards that are left on draining nodes only, or only where they were
- *     ordered away from; in order
+ * The shard availability of a chunk. A shard is available if a node acknowledged it, has not lost it since, and has not failed.
+ * @param missing ascending indexes of shards that have no available copy although they were acknowledged, whose node failed before acknowledging, or that were not acknowledged in time
+ * @param leftCount number of available shards; shards that are neither available nor missing are in flight
+ * @param leaving ascending indexes of shards that are available only on draining nodes or on the source node of a move
  */
 public record ChunkHealth(List<Integer> missing, int leftCount, List<Integer> leaving) {
     public ChunkHealth {
@@ -18,21 +14,27 @@ public record ChunkHealth(List<Integer> missing, int leftCount, List<Integer> le
         leaving = List.copyOf(leaving);
         if (leftCount < leaving.size()) {
             throw new IllegalArgumentException(
-                    leftCount + " shards left, of which " + leaving.size() + " leave");
+                    leftCount + " shards are available, but " + leaving.size() + " are draining");
         }
     }
 
-    /** Of a chunk that no draining node holds anything of. */
+    /**
+ * Creates the health of a chunk without draining shards.
+ */
     public ChunkHealth(List<Integer> missing, int leftCount) {
         this(missing, leftCount, List.of());
     }
 
-    /** Whether as much is left and missing, whatever leaves. */
+    /**
+ * Returns whether both have the same available count and missing shards. Ignores draining shards.
+ */
     public boolean hasNumbersOf(ChunkHealth other) {
         return leftCount == other.leftCount && missing.equals(other.missing);
     }
 
-    /** Whether a shard is needed on a node that stays: it is left nowhere else. */
+    /**
+ * Returns whether the shard is missing or draining, so that another node must store it.
+ */
     public boolean isWanted(int index) {
         return missing.contains(index) || leaving.contains(index);
     }

@@ -6,12 +6,10 @@ import io.cyxcloud.events.value.StorageClass;
 import java.util.List;
 
 /**
- * Where a chunk's shards are, as placements and acknowledgements in the log say.
- *
- * @param shards every node that was given or acknowledged a shard and has not lost it since; in
- *     order of index; several for one index after a redirect or a repair
- * @param health what is left of it
- * @param datacenters those that its shards may be in; empty for all
+ * The locations of a chunk's shards, according to the placements and acknowledgements in the log.
+ * @param shards every node that was assigned or acknowledged a shard and has not lost it, sorted by shard index; an index may repeat after a redirect or a repair
+ * @param health shard availability of the chunk
+ * @param datacenters datacenters that may store the shards; empty for all
  */
 public record ChunkLocation(
         ChunkId chunk,
@@ -27,7 +25,9 @@ public record ChunkLocation(
         datacenters = List.copyOf(datacenters);
     }
 
-    /** Of a chunk that may be anywhere. */
+    /**
+ * Creates the location of a chunk without a datacenter restriction.
+ */
     public ChunkLocation(
             ChunkId chunk,
             String storageClass,
@@ -39,7 +39,9 @@ public record ChunkLocation(
         this(chunk, storageClass, scheme, lengthBytes, shardSizeBytes, shards, health, List.of());
     }
 
-    /** What its places are held to. */
+    /**
+ * Returns the placement rules that apply to the chunk.
+ */
     public StorageClass rules() {
         return StorageClass.of(storageClass, scheme, datacenters);
     }

@@ -6,12 +6,11 @@ import io.cyxcloud.events.value.StorageClass;
 import java.util.List;
 
 /**
- * What repair has to know of a chunk that is not whole.
- *
- * @param storageClass name of its placement rules
- * @param shardSizeBytes bytes of each shard
- * @param holders what the log says of each shard on each node, by index, then by node
- * @param datacenters those that its shards may be in; empty for all
+ * The coding scheme and shard holders of a chunk, which repair needs to rebuild or move shards.
+ * @param storageClass name of the storage class, which determines the placement rules
+ * @param shardSizeBytes size of each shard in bytes
+ * @param holders state of each shard on each node, sorted by shard index and then by node
+ * @param datacenters datacenters that may store the shards; empty for all
  */
 public record ChunkSurvey(
         String storageClass,
@@ -24,7 +23,9 @@ public record ChunkSurvey(
         datacenters = List.copyOf(datacenters);
     }
 
-    /** Of a chunk that may be anywhere. */
+    /**
+ * Creates the layout of a chunk without a datacenter restriction.
+ */
     public ChunkSurvey(
             String storageClass,
             RedundancyScheme scheme,
@@ -33,7 +34,9 @@ public record ChunkSurvey(
         this(storageClass, scheme, shardSizeBytes, holders, List.of());
     }
 
-    /** What its places are held to. */
+    /**
+ * Returns the placement rules that apply to the chunk.
+ */
     public StorageClass rules() {
         return StorageClass.of(storageClass, scheme, datacenters);
     }

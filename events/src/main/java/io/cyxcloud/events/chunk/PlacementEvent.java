@@ -8,21 +8,19 @@ import io.cyxcloud.events.value.StreamId;
 import java.util.List;
 
 /**
- * Events of {@code cyx.placements}: where shards are sent, and where they are to be instead. Times
- * are Unix ms.
+ * Events of {@code cyx.placements}: assignments and reassignments of shards to nodes. Times are Unix ms.
  */
 public sealed interface PlacementEvent {
     ChunkId chunk();
 
     /**
-     * The nodes that the writer chose for a chunk's shards.
-     *
-     * @param lengthBytes sealed bytes of the chunk, before padding to k equal shards
-     * @param shardSizeBytes bytes of each shard
-     * @param nodes node of shard i at i; distinct
-     * @param leaseEndMs the stream's, see {@link io.cyxcloud.events.value.StreamManifest}
-     * @param datacenters those that the shards may ever be in; empty for all
-     */
+ * The writer chose the nodes for a chunk's shards.
+ * @param lengthBytes encrypted size of the chunk in bytes, before padding to k equal shards
+ * @param shardSizeBytes size of each shard in bytes
+ * @param nodes distinct node ids; element i is the node for shard i
+ * @param leaseEndMs deadline for committing the stream, Unix ms; 0 in records that predate leases
+ * @param datacenters datacenters that may ever store the shards; empty for all
+ */
     record ChunkPlaced(
             ChunkId chunk,
             String storageClass,
@@ -41,16 +39,17 @@ public sealed interface PlacementEvent {
             if (nodes.size() != scheme.totalShards()
                     || nodes.stream().distinct().count() != nodes.size()) {
                 throw new IllegalArgumentException(
-                        "a placement names " + scheme.totalShards() + " distinct nodes: " + nodes);
+                        "a placement needs " + scheme.totalShards() + " distinct nodes: " + nodes);
             }
             if (shardSizeBytes != scheme.shardSizeBytes(lengthBytes)) {
                 throw new IllegalArgumentException(
-                        "shards of %d bytes for a chunk of %d"
-                                .formatted(shardSizeBytes, lengthBytes));
+                        "shard size %d does not match chunk size %d".formatted(shardSizeBytes, lengthBytes));
             }
         }
 
-        /** Of a chunk that may be anywhere. */
+        /**
+ * Creates a placement without a datacenter restriction.
+ */
         public ChunkPlaced(
                 ChunkId chunk,
                 String storageClass,
@@ -74,7 +73,9 @@ public sealed interface PlacementEvent {
                     List.of());
         }
 
-        /** Of a stream without a lease. */
+        /**
+ * Creates a placement for a stream without a lease.
+ */
         public ChunkPlaced(
                 ChunkId chunk,
                 String storageClass,
@@ -97,16 +98,22 @@ public sealed interface PlacementEvent {
         }
     }
 
-    /** The writer failed and will never commit the stream, so its shards are deleted at once. */
+    /**
+ * The writer failed and will never commit the stream, so its shards are deleted immediately.
+ */
     record StreamAbandoned(StreamId stream, long atMs) implements PlacementEvent {
-        /** The stream's first chunk; the event applies to all of them. */
+        /**
+ * Returns the stream's first chunk. The event applies to all chunks of the stream.
+ */
         @Override
         public ChunkId chunk() {
             return new ChunkId(stream, 0);
         }
     }
 
-    /** A push failed and goes to the next node in the placement order. */
+    /**
+ * A shard push failed and was redirected to the next node in placement order.
+ */
     record ShardRedirected(ShardId shard, NodeId from, NodeId to, long atMs)
             implements PlacementEvent {
         @Override
@@ -116,17 +123,14 @@ public sealed interface PlacementEvent {
     }
 
     /**
-     * The shard is to be on another node than now: to balance the nodes, or because its chunk's
-     * place breaks the rules of its class. It is copied, and only then deleted. A later order for
-     * the chunk takes its place.
-     *
-     * @param reason for people
-     */
+ * A shard should move to another node, to balance usage or to fix a placement rule violation. The source copy is deleted only after the shard is copied. A later request for the same chunk supersedes this one.
+ * @param reason human-readable reason for the move
+ */
     record ShardMoveOrdered(ShardId shard, NodeId from, NodeId to, String reason, long atMs)
             implements PlacementEvent {
         public ShardMoveOrdered {
             if (from.equals(to)) {
-                throw new IllegalArgumentException(shard + " from " + from + " to itself");
+                throw new IllegalArgumentException("cannot move " + shard + " from " + from + " to itself");
             }
         }
 

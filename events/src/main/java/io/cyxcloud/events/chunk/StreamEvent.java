@@ -6,44 +6,49 @@ import io.cyxcloud.events.value.StreamId;
 import java.util.List;
 
 /**
- * Events of {@code cyx.stream-events}: what the object partitions, and membership, tell the chunk
- * partitions. Times are Unix ms; those of object partitions are their log's and never go back
- * within one.
+ * Events of {@code cyx.stream-events}, which object partitions and membership send to chunk partitions. Times are Unix ms. Those from an object partition are its log time and never decrease.
  */
 public sealed interface StreamEvent {
-    /** About one stream. */
+    /**
+ * An event about a single stream.
+ */
     sealed interface OfStream extends StreamEvent {
         StreamId stream();
 
-        /** Object partition that it comes from. */
+        /**
+ * Returns the object partition that emitted the event.
+ */
         int partition();
 
-        /** The command there that it follows from. */
+        /**
+ * Returns the offset of the object command that caused the event.
+ */
         long offset();
 
-        /** Log time of that command, Unix ms. */
+        /**
+ * Returns the log time of that command, Unix ms.
+ */
         long atMs();
     }
 
     /**
-     * A commit or a part needs the stream.
-     *
-     * @param chunkCount chunks that the stream has
-     */
+ * A committed object or part references the stream.
+ * @param chunkCount number of chunks in the stream
+ */
     record StreamReferenced(
             StreamId stream, OwnerId owner, int chunkCount, int partition, long offset, long atMs)
             implements OfStream {}
 
     /**
-     * The owner needs it no more: overwritten, deleted, aborted, or a part replaced.
-     *
-     * @param erased whether nobody may read it any more: its shards go at once, not after the
-     *     history horizon
-     */
+ * An owner released its reference to the stream, after an overwrite, a delete, an abort or a part replacement.
+ * @param erased whether the data was erased, so that the shards are deleted immediately instead of after the history window
+ */
     record StreamReleased(
             StreamId stream, OwnerId owner, int partition, long offset, long atMs, boolean erased)
             implements OfStream {
-        /** Of what can still be read as of a time before. */
+        /**
+ * Creates a release that leaves the stream readable by point-in-time reads.
+ */
         public StreamReleased(
                 StreamId stream, OwnerId owner, int partition, long offset, long atMs) {
             this(stream, owner, partition, offset, atMs, false);
@@ -51,16 +56,13 @@ public sealed interface StreamEvent {
     }
 
     /**
-     * Every command that the partition's log took before {@code upToMs} is folded, and its
-     * references are before this record; what is folded from now on has this time or a later one.
-     * Goes to every chunk partition.
-     *
-     * @param partition object partition that says so
-     * @param partitionCount how many object partitions there are
-     * @param offset the last command that the checksum covers, or {@link #NO_CHECKSUM}
-     * @param checksum of all references and releases that the commands up to {@code offset} imply
-     *     for the receiving chunk partition
-     */
+ * The watermark of an object partition, broadcast to every chunk partition. All commands with a log time before the watermark are folded, and their references precede this record.
+ * @param partition the object partition that emitted the watermark
+ * @param partitionCount number of object partitions
+ * @param upToMs the watermark, Unix ms; commands folded later have this time or a later one
+ * @param offset offset of the last command that the checksum covers; -1 if there is no checksum
+ * @param checksum sum of the hashes of all references and releases that the commands up to {@code offset} imply for the receiving chunk partition
+ */
     record ObjectsFolded(int partition, int partitionCount, long upToMs, long offset, long checksum)
             implements StreamEvent {
         public static final long NO_CHECKSUM = -1;
@@ -73,27 +75,22 @@ public sealed interface StreamEvent {
         public ObjectsFolded {
             if (partition < 0 || partition >= partitionCount) {
                 throw new IllegalArgumentException(
-                        "partition " + partition + " of " + partitionCount);
+                        "partition " + partition + " is out of range for " + partitionCount + " partitions");
             }
         }
     }
 
     /**
-     * An object partition has discarded history: streams that it released before the command at
-     * {@code offset}, and no later than {@code beforeMs}, can no longer be read or restored. Goes
-     * to every chunk partition.
-     */
+ * An object partition discarded history. Streams that it released before the command at {@code offset}, and no later than {@code beforeMs}, can no longer be read or restored. Broadcast to every chunk partition.
+ */
     record HistoryTrimmed(int partition, long offset, long beforeMs) implements StreamEvent {}
 
     /**
-     * The nodes whose shards do not count at the moment: all of them, so that the newest record
-     * says everything. Told when they change, and again from time to time. Goes to every chunk
-     * partition.
-     *
-     * @param epoch of the cluster map that it is read from; one that is not newer has no effect
-     * @param nodes failed and offline nodes, in order
-     * @param leaving draining nodes, in order; failed ones among them are in both
-     */
+ * The complete set of nodes whose shards are currently unavailable or draining. Each record replaces the previous one. Broadcast to every chunk partition on each change, and periodically.
+ * @param epoch cluster map epoch of this snapshot; the record is ignored unless the epoch is newer
+ * @param nodes failed and offline nodes, sorted
+ * @param leaving draining nodes, sorted; a failed draining node is in both lists
+ */
     record NodesDown(long epoch, List<NodeId> nodes, long atMs, List<NodeId> leaving)
             implements StreamEvent {
         public NodesDown {
@@ -101,7 +98,9 @@ public sealed interface StreamEvent {
             leaving = List.copyOf(leaving);
         }
 
-        /** While no node is draining. */
+        /**
+ * Creates the event without draining nodes.
+ */
         public NodesDown(long epoch, List<NodeId> nodes, long atMs) {
             this(epoch, nodes, atMs, List.of());
         }

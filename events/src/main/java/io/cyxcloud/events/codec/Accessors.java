@@ -7,11 +7,15 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 
-/** Method handles of records and generated classes. */
+/**
+ * Looks up method handles for records and generated Avro classes.
+ */
 final class Accessors {
     private Accessors() {}
 
-    /** From a record to a component's value, both as objects. */
+    /**
+ * Returns a handle of type {@code (Object) Object} that reads a record component.
+ */
     static MethodHandle reading(RecordComponent component) {
         try {
             Method accessor = component.getAccessor();
@@ -20,16 +24,18 @@ final class Accessors {
                     .unreflect(accessor)
                     .asType(MethodType.methodType(Object.class, Object.class));
         } catch (IllegalAccessException e) {
-            throw new IllegalStateException(component + " cannot be read", e);
+            throw new IllegalStateException("cannot access " + component, e);
         }
     }
 
-    /** Of a class of this package. */
+    /**
+ * Returns a handle for a method of a class in this package.
+ */
     static MethodHandle method(Class<?> type, String name, Class<?>... parameters) {
         try {
             return MethodHandles.lookup().unreflect(type.getDeclaredMethod(name, parameters));
         } catch (NoSuchMethodException | IllegalAccessException e) {
-            throw new IllegalStateException(type + " has no " + name, e);
+            throw new IllegalStateException(type + " has no method " + name, e);
         }
     }
 
@@ -39,7 +45,7 @@ final class Accessors {
             constructor.setAccessible(true);
             return MethodHandles.lookup().unreflectConstructor(constructor);
         } catch (NoSuchMethodException | IllegalAccessException e) {
-            throw new IllegalStateException(type + " cannot be made", e);
+            throw new IllegalStateException("cannot access the constructor of " + type, e);
         }
     }
 }

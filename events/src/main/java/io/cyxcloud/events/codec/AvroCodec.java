@@ -19,16 +19,17 @@ import org.apache.avro.specific.SpecificDatumReader;
 import org.apache.avro.specific.SpecificRecordBase;
 
 /**
- * Encodes values of one record class or of one sealed interface of records: a zero byte, the schema
- * id as 4 bytes big-endian, the Avro binary; the bytes that Apicurio's Kafka serde writes. For rows
- * in stores and bodies of queries; topics use {@link EventSerde}. What the newest schema wrote is
- * read straight into our records, older versions through Avro's resolution. Thread-safe.
+ * Encodes and decodes one record class, or one sealed interface of records. The format is that of Apicurio's Kafka serde: a zero byte, the schema id as 4 bytes big-endian, and the Avro binary.
+ * 
+ * <p>Used for state store rows and query bodies; topics use {@link EventSerde}. Data in the current schema is decoded directly into Java records. Other versions go through Avro's schema resolution. Thread-safe.
  */
 public final class AvroCodec<T> {
     static final byte MAGIC = 0;
     static final int HEADER_BYTES = 5;
 
-    /** How values of a class are written; a fingerprint, which an id is, is slow to take. */
+    /**
+ * Caches the schema, id and mapping of a class. The id is a fingerprint, which is slow to compute.
+ */
     private record Written(Schema schema, int id, RecordMapping mapping) {}
 
     private final Class<T> type;
@@ -40,10 +41,9 @@ public final class AvroCodec<T> {
             new ConcurrentHashMap<>();
 
     /**
-     * Makes a codec.
-     *
-     * @param avroPackage package of the generated classes
-     */
+ * Creates a codec.
+ * @param avroPackage package of the generated classes
+ */
     public AvroCodec(Class<T> type, String avroPackage, SchemaBundle bundle) {
         this.type = type;
         this.bundle = bundle;
@@ -51,16 +51,16 @@ public final class AvroCodec<T> {
         addRecords(type, avroPackage);
     }
 
-    /** A codec for a type of the event log. */
+    /**
+ * Creates a codec for a type of the event log.
+ */
     public static <T> AvroCodec<T> ofEvents(Class<T> type) {
         return new AvroCodec<>(type, "io.cyxcloud.events.avro", SchemaBundle.events());
     }
 
     /**
-     * The same for what is folded into state, and for the state: what newer software wrote is
-     * refused as {@link UnknownSchemaException}, whoever may know its schema, as state would lose
-     * what this software does not know of it.
-     */
+ * Creates a codec for state and for the records that are folded into it. It throws {@link UnknownSchemaException} for records from newer software even if a registry has their schema, because the state would lose the unknown fields.
+ */
     public static <T> AvroCodec<T> strict(Class<T> type) {
         return new AvroCodec<>(type, "io.cyxcloud.events.avro", SchemaBundle.events().fixed());
     }
@@ -84,10 +84,9 @@ public final class AvroCodec<T> {
     }
 
     /**
-     * Decodes what {@link #encode} or the Kafka serde wrote.
-     *
-     * @throws UnreadableRecordException when the bytes are not a record of this type
-     */
+ * Decodes the output of {@link #encode} or of the Kafka serde.
+ * @throws UnreadableRecordException if the bytes are not a record of this type
+ */
     public T decode(byte[] bytes) {
         return decode(bytes, false);
     }
@@ -111,7 +110,7 @@ public final class AvroCodec<T> {
     private T decode(byte[] bytes, boolean exactly) {
         if (bytes.length < HEADER_BYTES || bytes[0] != MAGIC) {
             throw new UnreadableRecordException(
-                    bytes.length + " bytes without the header of a record");
+                    "value of " + bytes.length + " bytes has no record header");
         }
         int id = ByteBuffer.wrap(bytes, 1, 4).getInt();
         BinaryDecoder decoder = body(bytes);
@@ -134,9 +133,9 @@ public final class AvroCodec<T> {
             }
             return value;
         } catch (IOException | IndexOutOfBoundsException | ArithmeticException e) {
-            throw new UnreadableRecordException("a record of schema id " + id + " is cut short", e);
+            throw new UnreadableRecordException("a record of schema id " + id + " is truncated", e);
         } catch (org.apache.avro.AvroRuntimeException | UnsupportedOperationException e) {
-            throw new UnreadableRecordException("a record of schema id " + id + " is damaged", e);
+            throw new UnreadableRecordException("a record of schema id " + id + " is corrupt", e);
         }
     }
 
@@ -145,11 +144,13 @@ public final class AvroCodec<T> {
                 .binaryDecoder(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES, null);
     }
 
-    /** Of a type that is one record class. */
+    /**
+ * Returns the current schema. The type must be a single record class.
+ */
     Schema schema() {
         Schema schema = currentByName.get(type.getSimpleName());
         if (schema == null) {
-            throw new IllegalStateException(type + " is written by several schemas");
+            throw new IllegalStateException(type + " has more than one schema");
         }
         return schema;
     }
@@ -181,7 +182,7 @@ public final class AvroCodec<T> {
             String why = written.getName() + " is not a " + type.getSimpleName();
             throw bundle.isBundled(id)
                     ? new UnreadableRecordException(why)
-                    : new UnknownSchemaException(why + " that this software knows");
+                    : new UnknownSchemaException(why + " in this software version");
         }
         return new SpecificDatumReader<>(written, current);
     }
@@ -210,7 +211,9 @@ public final class AvroCodec<T> {
         }
     }
 
-    /** Bytes as they grow; unlike the JDK's, without a lock for every field. */
+    /**
+ * A growable buffer. Unlike {@code ByteArrayOutputStream}, it does not lock on every write.
+ */
     private static final class Output extends OutputStream {
         private static final int FIRST_BYTES = 256;
 

@@ -53,7 +53,7 @@ final class AvroLengths {
 
     private static int bounded(long length, int sizeBytes) throws IOException {
         if (length < 0 || length > sizeBytes) {
-            throw new IOException("a length of " + length + " in " + sizeBytes + " bytes");
+            throw new IOException("length " + length + " is impossible in " + sizeBytes + " bytes");
         }
         return (int) length;
     }

@@ -57,7 +57,7 @@ final class BundledSchemaResolver<U> implements SchemaResolver<Schema, U> {
             ArtifactReference reference) {
         Long id = reference.getContentId();
         if (id == null) {
-            throw new UnreadableRecordException("a record names no content id: " + reference);
+            throw new UnreadableRecordException("schema reference has no content id: " + reference);
         }
         return result(bundle.byId(id.intValue()), id);
     }

@@ -16,8 +16,7 @@ import org.apache.avro.specific.SpecificDatumWriter;
 import org.apache.avro.specific.SpecificRecordBase;
 
 /**
- * An Avro container file of one record class, compressed with Zstandard, in memory: it has its
- * schema with it, and any Avro library reads it. For one thread.
+ * Builds an in-memory Avro container file of one record class, compressed with Zstandard. The file embeds its schema, so any Avro library can read it. Not thread-safe.
  */
 public final class ContainerFile<T extends Record> implements AutoCloseable {
     private static final int ZSTD_LEVEL = 3;
@@ -27,7 +26,9 @@ public final class ContainerFile<T extends Record> implements AutoCloseable {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final DataFileWriter<SpecificRecordBase> writer;
 
-    /** Begins an empty file. */
+    /**
+ * Starts an empty file.
+ */
     public ContainerFile(AvroCodec<T> codec) {
         this.codec = codec;
         Schema schema = codec.schema();
@@ -55,7 +56,9 @@ public final class ContainerFile<T extends Record> implements AutoCloseable {
         }
     }
 
-    /** Ends the file and returns it. */
+    /**
+ * Closes the file and returns its bytes.
+ */
     public byte[] finish() {
         close();
         return out.toByteArray();
@@ -71,10 +74,9 @@ public final class ContainerFile<T extends Record> implements AutoCloseable {
     }
 
     /**
-     * Hands on each record of a file, in order, whichever version of the schema it was written by.
-     *
-     * @throws UnreadableRecordException when it is no such file
-     */
+ * Passes each record of a file to the sink, in order. Accepts any version of the schema.
+ * @throws UnreadableRecordException if the bytes are not a container file of this type
+ */
     public static <T extends Record> void read(byte[] file, AvroCodec<T> codec, Consumer<T> sink) {
         SpecificDatumReader<SpecificRecordBase> datums = new SpecificDatumReader<>();
         datums.setExpected(codec.schema());
@@ -85,7 +87,7 @@ public final class ContainerFile<T extends Record> implements AutoCloseable {
             }
         } catch (IOException | AvroRuntimeException e) {
             throw new UnreadableRecordException(
-                    "not a file of " + codec.schema().getName() + ": " + e.getMessage(), e);
+                    "not a container file of " + codec.schema().getName() + ": " + e.getMessage(), e);
         }
     }
 }

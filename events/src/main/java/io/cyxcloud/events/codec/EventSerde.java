@@ -12,8 +12,7 @@ import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Kafka serde of one sealed type of commands or events: Apicurio's Avro serde, with ids from the
- * bundled schemas. Each serializer and deserializer is used by one client, as Kafka does.
+ * Kafka serde for one sealed type of commands or events. Wraps Apicurio's Avro serde and resolves ids from the bundled schemas. Each serializer and deserializer belongs to a single Kafka client.
  */
 public final class EventSerde<T> implements Serde<T> {
     private final AvroCodec<T> codec;
@@ -30,7 +29,7 @@ public final class EventSerde<T> implements Serde<T> {
         avro.configure(Map.of(), false);
         return new Serializer<>() {
             @Override
-            @SuppressWarnings("NullAway") // Kafka's tombstone
+            @SuppressWarnings("NullAway") // null is a Kafka tombstone
             public byte[] serialize(String topic, @Nullable T value) {
                 return value == null ? null : avro.serialize(topic, codec.toAvro(value));
             }
@@ -59,7 +58,7 @@ public final class EventSerde<T> implements Serde<T> {
         avro.configure(Map.of(AvroSerdeConfig.USE_SPECIFIC_AVRO_READER, true), false);
         return new Deserializer<>() {
             @Override
-            @SuppressWarnings("NullAway") // Kafka's tombstone
+            @SuppressWarnings("NullAway") // null is a Kafka tombstone
             public T deserialize(String topic, byte @Nullable [] bytes) {
                 return bytes == null ? null : read(topic, bytes);
             }

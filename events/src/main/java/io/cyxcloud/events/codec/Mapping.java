@@ -6,27 +6,28 @@ import org.apache.avro.io.Encoder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How values of one Java type stand in Avro's objects and in Avro's binary form of one schema,
- * worked out once. Thread-safe.
+ * A precomputed conversion between one Java type and the Avro object and binary forms of one schema. Thread-safe.
  */
 interface Mapping {
-    /** As Avro's object. Null is not mapped but left alone by whoever asks. */
+    /**
+ * Converts a value to its Avro object. The caller handles null.
+ */
     Object toAvro(Object value);
 
     /**
-     * The value of our type. Null is left alone, as above.
-     *
-     * @throws UnreadableRecordException when our class refuses the value
-     */
+ * Converts an Avro object to the Java type. The caller handles null.
+ * @throws UnreadableRecordException if the Java type rejects the value
+ */
     Object fromAvro(Object value);
 
-    /** Writes what Avro would write of {@link #toAvro}; null only where the schema has it. */
+    /**
+ * Writes the bytes that Avro would write for {@link #toAvro}. The value may be null only if the schema allows it.
+ */
     void write(@Nullable Object value, Encoder out) throws IOException;
 
     /**
-     * Reads what the same schema wrote.
-     *
-     * @throws UnreadableRecordException when our class refuses the value
-     */
+ * Reads a value that was written with the same schema.
+ * @throws UnreadableRecordException if the Java type rejects the value
+ */
     @Nullable Object read(Decoder in) throws IOException;
 }

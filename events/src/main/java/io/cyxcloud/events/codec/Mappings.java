@@ -25,9 +25,13 @@ import org.apache.avro.io.Encoder;
 import org.apache.avro.specific.SpecificData;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the {@link Mapping} of a type and a schema. */
+/**
+ * Builds the {@link Mapping} for a Java type and a schema.
+ */
 final class Mappings {
-    /** Of one field: what damage makes longer is refused before memory is taken for it. */
+    /**
+ * Maximum field size. A corrupt length is rejected before memory is allocated for it.
+ */
     private static final int FIELD_BYTES_MAX = 32 << 20;
 
     private static final int UUID_BYTES = 16;
@@ -102,18 +106,22 @@ final class Mappings {
         };
     }
 
-    /** Bytes and text are a length and so many bytes. */
+    /**
+ * Reads a length-prefixed bytes or string value.
+ */
     private static byte[] bytes(Decoder in) throws IOException {
         long length = in.readLong();
         if (length < 0 || length > FIELD_BYTES_MAX) {
-            throw new UnreadableRecordException("a field of " + length + " bytes");
+            throw new UnreadableRecordException("invalid field length: " + length + " bytes");
         }
         byte[] bytes = new byte[(int) length];
         in.readFixed(bytes);
         return bytes;
     }
 
-    /** In one piece: Avro's own way with text goes a character at a time. */
+    /**
+ * Writes a string in bulk. Avro's own encoder writes one character at a time.
+ */
     private static void writeText(String text, Encoder out) throws IOException {
         out.writeBytes(text.getBytes(StandardCharsets.UTF_8));
     }
@@ -126,7 +134,9 @@ final class Mappings {
         return SpecificData.get().getClass(schema);
     }
 
-    /** The record of this name that the type is or permits. */
+    /**
+ * Returns the type itself if it is a record, and otherwise its permitted record with the given name.
+ */
     static Class<?> record(Class<?> type, String name) {
         Class<?> found = type.isRecord() ? type : permitted(type, name);
         if (found == null) {
@@ -218,7 +228,9 @@ final class Mappings {
                 in -> readMap(in, element));
     }
 
-    /** Most have no entry or one: those are made as the records keep them, and not copied again. */
+    /**
+ * Reads a map. Most maps have at most one entry and are built immutable, so that record constructors need not copy them.
+ */
     private static Map<String, ?> readMap(Decoder in, Mapping element) throws IOException {
         Map<String, Object> map = Map.of();
         for (long left = in.readMapStart(); left > 0; left = in.mapNext()) {
@@ -236,7 +248,9 @@ final class Mappings {
         return map;
     }
 
-    /** So that equal values have equal bytes. */
+    /**
+ * Sorts the entries so that equal maps encode to equal bytes.
+ */
     private static Map<?, ?> sorted(Map<?, ?> map) {
         return map.size() <= 1 ? map : new TreeMap<>(map);
     }
@@ -294,7 +308,7 @@ final class Mappings {
                     try {
                         return (Object) constructor.invokeExact(bytes((UUID) value));
                     } catch (Throwable e) {
-                        throw new IllegalStateException(schema + " cannot be made", e);
+                        throw new IllegalStateException("cannot instantiate " + schema, e);
                     }
                 },
                 value -> uuid(((GenericFixed) value).bytes()),
@@ -318,7 +332,9 @@ final class Mappings {
         return new UUID(both.getLong(), both.getLong());
     }
 
-    /** A value as it is or, where our type is a record, the one component of that. */
+    /**
+ * Maps a value directly or, if the Java type is a wrapper record, through its only component.
+ */
     private static Mapping wrapped(
             Class<?> type,
             Function<Object, Object> to,
@@ -330,7 +346,7 @@ final class Mappings {
         }
         RecordComponent[] components = type.getRecordComponents();
         if (components.length != 1) {
-            throw new IllegalStateException(type + " is not of one component");
+            throw new IllegalStateException(type + " must have exactly one component");
         }
         MethodHandle accessor = Accessors.reading(components[0]);
         MethodHandle canonical = RecordMapping.canonical(type);
@@ -347,7 +363,7 @@ final class Mappings {
         } catch (RuntimeException | Error e) {
             throw e;
         } catch (Throwable e) {
-            throw new IllegalStateException(value + " cannot be read", e);
+            throw new IllegalStateException("cannot read the component of " + value, e);
         }
     }
 

@@ -52,7 +52,9 @@ public final class RecordDecoder<T> {
         return new RecordDecoder<>(topic, AvroCodec.strict(topic.valueType()), partitionCount);
     }
 
-    /** As {@link #strict(Topic, IntSupplier)}, for a topic whose partitions own no state. */
+    /**
+ * Like {@link #strict(Topic, IntSupplier)}, for a topic whose partitions own no state.
+ */
     public static <T> RecordDecoder<T> strict(Topic<T> topic) {
         return strict(topic, withoutPartitionCount(topic));
     }
@@ -66,7 +68,9 @@ public final class RecordDecoder<T> {
         return new RecordDecoder<>(topic, AvroCodec.ofEvents(topic.valueType()), partitionCount);
     }
 
-    /** As {@link #lenient(Topic, IntSupplier)}, for a topic whose partitions own no state. */
+    /**
+ * Like {@link #lenient(Topic, IntSupplier)}, for a topic whose partitions own no state.
+ */
     public static <T> RecordDecoder<T> lenient(Topic<T> topic) {
         return lenient(topic, withoutPartitionCount(topic));
     }
@@ -85,7 +89,9 @@ public final class RecordDecoder<T> {
                 record.headers());
     }
 
-    /** As {@link #read(ConsumerRecord)}, from the parts of a record. */
+    /**
+ * Like {@link #read(ConsumerRecord)}, but takes the parts of a record.
+ */
     public Optional<T> read(
             int partition,
             long offset,

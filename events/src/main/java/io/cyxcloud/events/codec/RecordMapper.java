@@ -9,32 +9,29 @@ import org.apache.avro.generic.IndexedRecord;
 import org.apache.avro.specific.SpecificRecordBase;
 
 /**
- * Maps our records to the generated Avro classes and back, field by field of the same name, so that
- * Avro stops here and no mapping is written by hand. Thread-safe; a {@link Mapping} is worked out
- * once a class.
- *
- * <p>A record maps to an Avro record of the same simple name; a record of one component to that
- * component where the schema has no record (ids); a sealed interface to a union of its records; a
- * nullable component to a union with null; {@link Bytes} to bytes; {@link UUID} to a 16-byte fixed.
+ * Maps Java records to and from the generated Avro classes by field name. This confines Avro to this package and avoids hand-written mappings. Each {@link Mapping} is built once per class. Thread-safe.
+ * 
+ * <p>A record maps to the Avro record with the same simple name. A single-component record, such as an id, maps to its component if the schema has no record there. A sealed interface maps to a union of its records, a nullable component to a union with null, {@link Bytes} to bytes, and {@link UUID} to a 16-byte fixed.
  */
 final class RecordMapper {
     private static final Map<Class<?>, RecordMapping> BY_RECORD = new ConcurrentHashMap<>();
-    // of a type: by name of its records in Avro
+    // for each Java type, the mappings by Avro record name
     private static final Map<Class<?>, Map<String, RecordMapping>> BY_TYPE =
             new ConcurrentHashMap<>();
 
     private RecordMapper() {}
 
-    /** Our value as an instance of the generated class of {@code schema}. */
+    /**
+ * Converts a value to an instance of the class generated for {@code schema}.
+ */
     static SpecificRecordBase toAvro(Object value, Schema schema) {
         return mapping(value.getClass(), schema).toAvro(value);
     }
 
     /**
-     * The value of our class that an Avro record stands for.
-     *
-     * @throws UnreadableRecordException when our class refuses the values
-     */
+ * Converts an Avro record to the given Java type.
+ * @throws UnreadableRecordException if the Java type rejects the values
+ */
     static <T> T fromAvro(IndexedRecord avro, Class<T> type) {
         Map<String, RecordMapping> mappings =
                 BY_TYPE.computeIfAbsent(type, _ -> new ConcurrentHashMap<>());
@@ -47,7 +44,9 @@ final class RecordMapper {
         return type.cast(mapping.fromAvro(avro));
     }
 
-    /** Two threads may work the same one out; either's is right. */
+    /**
+ * Returns the cached mapping. Racing threads may each build one, which is harmless.
+ */
     static RecordMapping mapping(Class<?> type, Schema schema) {
         RecordMapping known = BY_RECORD.get(type);
         if (known != null) {

@@ -16,14 +16,15 @@ import org.apache.avro.io.Encoder;
 import org.apache.avro.specific.SpecificRecordBase;
 import org.jspecify.annotations.Nullable;
 
-/** A Java record and the generated class of its name, component by field. */
+/**
+ * Maps the components of a Java record to the fields of the generated Avro class with the same name.
+ */
 final class RecordMapping implements Mapping {
     /**
-     * A component.
-     *
-     * @param index among the components
-     * @param position of its field in the schema
-     */
+ * The mapping of one record component.
+ * @param index position among the record's components
+ * @param position position of the field in the schema
+ */
     private record Part(MethodHandle accessor, int index, int position, Mapping mapping) {}
 
     private static final MethodHandle READ = Accessors.method(Mapping.class, "read", Decoder.class);
@@ -41,10 +42,12 @@ final class RecordMapping implements Mapping {
     private final MethodHandle avroConstructor;
     private final MethodHandle constructor;
 
-    /** In the order of the schema's fields. */
+    /**
+ * Sorted by position in the schema.
+ */
     private final Part[] parts;
 
-    // Made on first use. Two threads may each make one; either's is right.
+    // Built lazily. Racing threads may each build one, which is harmless.
     private @Nullable MethodHandle reader;
     private @Nullable MethodHandle writer;
 
@@ -59,7 +62,7 @@ final class RecordMapping implements Mapping {
     static RecordMapping of(Class<?> type, Schema schema) {
         RecordComponent[] components = type.getRecordComponents();
         if (components == null || components.length != schema.getFields().size()) {
-            throw new IllegalStateException(type + " has not the fields of " + schema);
+            throw new IllegalStateException(type + " does not have the fields of " + schema);
         }
         Part[] parts =
                 IntStream.range(0, components.length)
@@ -72,7 +75,9 @@ final class RecordMapping implements Mapping {
         return new RecordMapping(type, avroConstructor, canonical(type), parts);
     }
 
-    /** Takes the components' values as one array. */
+    /**
+ * Returns a handle for the canonical constructor that takes its arguments as one array.
+ */
     static MethodHandle canonical(Class<?> type) {
         Class<?>[] types =
                 Arrays.stream(type.getRecordComponents())
@@ -148,9 +153,8 @@ final class RecordMapping implements Mapping {
     }
 
     /**
-     * All parts as one handle, in which their accessors and mappings are constants: the compiler
-     * makes straight code of it, where a loop has three or four indirect calls a field.
-     */
+ * Combines all fields into one method handle in which accessors and mappings are constants. The JIT compiles it to straight-line code, whereas a loop needs three or four indirect calls per field.
+ */
     private MethodHandle writer() {
         MethodHandle all = writer;
         if (all == null) {
@@ -167,7 +171,9 @@ final class RecordMapping implements Mapping {
         return all;
     }
 
-    /** As {@link #writer}: each part is read into its place among the constructor's arguments. */
+    /**
+ * Like {@link #writer}, for reading each field into its constructor argument.
+ */
     private MethodHandle reader() {
         MethodHandle all = reader;
         if (all == null) {
@@ -204,7 +210,7 @@ final class RecordMapping implements Mapping {
             throw e;
         } catch (Throwable e) {
             throw new UnreadableRecordException(
-                    type.getSimpleName() + " holds impossible values: " + e, e);
+                    type.getSimpleName() + " has invalid values: " + e, e);
         }
     }
 }

@@ -2,7 +2,9 @@ package io.cyxcloud.events.codec;
 
 import org.jspecify.annotations.Nullable;
 
-/** Who keeps schemas did not answer, or refused. */
+/**
+ * Thrown when a schema source does not respond or rejects a request.
+ */
 public final class RegistryUnavailableException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -18,13 +18,9 @@ import org.apache.avro.Schema;
 import org.apache.avro.SchemaNormalization;
 
 /**
- * Every version of every schema that was ever written, by id, from {@code schema-history/} in the
- * jar, and those of newer software as far as others know them. Thread-safe.
- *
- * <p>An id is derived from the schema itself (30 bits of the CRC-64-AVRO fingerprint of its
- * canonical form, with bit 30 set), so that two writers agree without a registry, and so that it
- * cannot be taken for an id that a registry hands out from 1 upwards. A test holds that no two
- * bundled schemas share one.
+ * Looks up schemas by id. Contains every version of every schema, from {@code schema-history/} in the jar, and can fetch the schemas of newer software from fallback sources. Thread-safe.
+ * 
+ * <p>An id is 30 bits of the CRC-64-AVRO fingerprint of the schema's canonical form, with bit 30 set. Writers therefore agree on ids without a registry, and the ids cannot collide with those that a registry assigns from 1 upwards. A test checks that bundled schemas have distinct ids.
  */
 public final class SchemaBundle {
     public static final String HISTORY_INDEX = "schema-history/index.txt";
@@ -36,7 +32,9 @@ public final class SchemaBundle {
     private final Map<Integer, Schema> learned = new ConcurrentHashMap<>();
     private volatile List<SchemaSource> sources = List.of();
 
-    /** One version of a record's schema; they count from 1. */
+    /**
+ * One version of a record's schema. Version numbers start at 1.
+ */
     record Version(String name, int number, Schema schema) {}
 
     private SchemaBundle(Map<Integer, Version> byId) {
@@ -44,17 +42,18 @@ public final class SchemaBundle {
     }
 
     /**
-     * Reads the bundle that lies beside {@code anchor} in its jar.
-     *
-     * @param anchor a class in the package that holds {@code schema-history/index.txt}
-     */
+ * Loads the bundle from the resources in the package of {@code anchor}.
+ * @param anchor a class in the package that contains {@code schema-history/index.txt}
+ */
     public static SchemaBundle beside(Class<?> anchor) {
         SchemaBundle bundle = new SchemaBundle(new HashMap<>());
         bundle.addAllBeside(anchor);
         return bundle;
     }
 
-    /** The schemas of the event log. */
+    /**
+ * Returns the schemas of the event log.
+ */
     public static SchemaBundle events() {
         return Holder.EVENTS;
     }
@@ -64,21 +63,24 @@ public final class SchemaBundle {
         return (int) (fingerprint & ((1L << ID_BITS) - 1)) | (1 << ID_BITS);
     }
 
-    /** Has schemas that are not bundled looked up there, one after the other, from now on. */
+    /**
+ * Sets the sources that are tried, in order, for schemas that are not bundled.
+ */
     public void learnFrom(List<SchemaSource> from) {
         sources = List.copyOf(from);
     }
 
-    /** The same schemas, to which none is ever added. */
+    /**
+ * Returns a bundle with the same bundled schemas and no fallback sources.
+ */
     SchemaBundle fixed() {
         return new SchemaBundle(byId);
     }
 
     /**
-     * Returns the schema that a record was written with.
-     *
-     * @throws UnknownSchemaException when neither the bundle nor anybody else has the id
-     */
+ * Returns the schema that a record was written with.
+ * @throws UnknownSchemaException if neither the bundle nor a fallback source has the id
+ */
     public Schema byId(int id) {
         Version version = byId.get(id);
         return version != null ? version.schema : learned.computeIfAbsent(id, this::learn);
@@ -97,10 +99,7 @@ public final class SchemaBundle {
             }
         }
         throw new UnknownSchemaException(
-                "schema id "
-                        + id
-                        + " is not known here: the record is newer than this software"
-                        + silent);
+                "unknown schema id " + id + ": the record is newer than this software" + silent);
     }
 
     /**
@@ -111,12 +110,16 @@ public final class SchemaBundle {
         return Unmarked.IDS.contains(id);
     }
 
-    /** Whether this software was built with it. */
+    /**
+ * Returns whether the schema is bundled with this software.
+ */
     boolean isBundled(int id) {
         return byId.containsKey(id);
     }
 
-    /** All that this software was built with. */
+    /**
+ * Returns all bundled schemas.
+ */
     public List<Schema> schemas() {
         return byId.values().stream().map(Version::schema).toList();
     }

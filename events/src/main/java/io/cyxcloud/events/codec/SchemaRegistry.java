@@ -25,12 +25,9 @@ import org.apache.avro.Schema;
 import org.apache.avro.SchemaParseException;
 
 /**
- * An Apicurio Registry beside the log. Our schemas are put there under the ids that records carry
- * anyway: writers do not need it, and whatever asks it for a record's schema finds one.
- * Thread-safe.
- *
- * <p>A registry hands out ids itself, but keeps those of what is imported. So the schemas go there
- * as an import, of which it takes what it lacks.
+ * Client for an optional Apicurio Registry. Publishes the bundled schemas under the ids that records already carry, so that external consumers can resolve them. Writers do not need the registry. Thread-safe.
+ * 
+ * <p>A registry assigns its own ids but preserves imported ones. The schemas are therefore published as an import, from which the registry takes those that it lacks.
  */
 public final class SchemaRegistry implements SchemaSource {
     private static final String GROUP = "cyxcloud";
@@ -43,21 +40,19 @@ public final class SchemaRegistry implements SchemaSource {
     private final HttpClient http = HttpClient.newBuilder().connectTimeout(CONNECT_MAX).build();
 
     /**
-     * Connects when first asked.
-     *
-     * @param url such as {@code http://127.0.0.1:8080}
-     */
+ * Creates a client that connects on first use.
+ * @param url base URL, such as {@code http://127.0.0.1:8080}
+ */
     public SchemaRegistry(URI url) {
         String text = url.toString().replaceAll("/+$", "");
         this.api = text.endsWith(API) ? text : text + API;
     }
 
     /**
-     * Puts the bundled schemas there that it lacks.
-     *
-     * @return how many it lacked
-     * @throws RegistryUnavailableException when it does not answer, or refuses them
-     */
+ * Publishes the bundled schemas that the registry lacks.
+ * @return the number of schemas that were missing
+ * @throws RegistryUnavailableException if the registry does not respond or rejects the import
+ */
     public int publish(SchemaBundle bundle) {
         return publish(bundle.versions());
     }
@@ -65,7 +60,7 @@ public final class SchemaRegistry implements SchemaSource {
     int publish(Collection<Version> versions) {
         int lacking = versions.size() - count();
         if (lacking <= 0) {
-            return 0; // or it has those of newer software, which has ours, too
+            return 0; // a surplus comes from newer software, whose bundle includes these schemas
         }
         send(
                 HttpRequest.newBuilder(URI.create(api + "/admin/import?requireEmptyRegistry=false"))
@@ -86,7 +81,7 @@ public final class SchemaRegistry implements SchemaSource {
         try {
             return Optional.of(new Schema.Parser().parse(checked(answer).body()));
         } catch (SchemaParseException e) {
-            return Optional.empty(); // something of others
+            return Optional.empty(); // not an Avro schema, so it belongs to another application
         }
     }
 
@@ -108,11 +103,7 @@ public final class SchemaRegistry implements SchemaSource {
     private HttpResponse<String> checked(HttpResponse<String> answer) {
         if (answer.statusCode() / 100 != 2) {
             throw new RegistryUnavailableException(
-                    "%s answers %d: %s"
-                            .formatted(
-                                    answer.uri(),
-                                    answer.statusCode(),
-                                    answer.body().lines().findFirst().orElse("")),
+                    "%s returned status %d: %s".formatted(answer.uri(), answer.statusCode(), answer.body().lines().findFirst().orElse("")),
                     null);
         }
         return answer;
@@ -122,14 +113,16 @@ public final class SchemaRegistry implements SchemaSource {
         try {
             return http.send(request.timeout(ANSWER_MAX).build(), BodyHandlers.ofString());
         } catch (IOException e) {
-            throw new RegistryUnavailableException(api + " does not answer: " + e, e);
+            throw new RegistryUnavailableException(api + " did not respond: " + e, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new RegistryUnavailableException(api + ": interrupted", e);
         }
     }
 
-    /** What the registry's own export would be of these. */
+    /**
+ * Builds an archive of the schemas in the registry's export format.
+ */
     private static byte[] archive(Collection<Version> versions) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (ZipOutputStream zip = new ZipOutputStream(bytes)) {

@@ -3,12 +3,13 @@ package io.cyxcloud.events.codec;
 import java.util.Optional;
 import org.apache.avro.Schema;
 
-/** Where schemas are looked up that only newer software has. Thread-safe. */
+/**
+ * A source of schemas that are bundled only with newer software. Thread-safe.
+ */
 public interface SchemaSource {
     /**
-     * The schema with this id.
-     *
-     * @throws RegistryUnavailableException when there is no answer now
-     */
+ * Returns the schema with this id, if the source has it.
+ * @throws RegistryUnavailableException if the source does not respond
+ */
     Optional<Schema> find(int id);
 }

@@ -5,8 +5,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.avro.util.ClassSecurityValidator;
 
 /**
- * Avro makes instances only of classes that it is told to trust; this trusts the packages of our
- * generated classes and nothing else. The setting is one a process.
+ * Registers the packages of the generated classes with Avro, which instantiates only trusted classes. No other package is added. The setting is process-wide.
  */
 final class TrustedPackages {
     private static final Set<String> NAMES = ConcurrentHashMap.newKeySet();

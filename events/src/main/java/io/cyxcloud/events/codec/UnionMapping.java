@@ -8,9 +8,13 @@ import org.apache.avro.io.Decoder;
 import org.apache.avro.io.Encoder;
 import org.jspecify.annotations.Nullable;
 
-/** One of several records, or nothing, or one type or nothing. */
+/**
+ * Maps an Avro union: a choice of records, optionally with null, or a single nullable type.
+ */
 final class UnionMapping implements Mapping {
-    /** Stands for null among the options. */
+    /**
+ * The mapping of the null branch.
+ */
     static final Mapping NOTHING =
             new Mapping() {
                 @Override
@@ -42,12 +46,11 @@ final class UnionMapping implements Mapping {
     private final Map<String, Integer> byName;
 
     /**
-     * Makes one.
-     *
-     * @param options in the schema's order
-     * @param byClass where the record of one of our classes is; empty when there is no choice
-     * @param byName the same by name in Avro
-     */
+ * Creates a union mapping.
+ * @param options the branches, in schema order
+ * @param byClass branch index by Java class; empty if there is only one non-null branch
+ * @param byName branch index by Avro record name
+ */
     UnionMapping(
             List<Mapping> options, Map<Class<?>, Integer> byClass, Map<String, Integer> byName) {
         this.options = options.toArray(Mapping[]::new);
@@ -75,7 +78,7 @@ final class UnionMapping implements Mapping {
     public void write(@Nullable Object value, Encoder out) throws IOException {
         int index = value == null ? nothing : index(value);
         if (index < 0) {
-            throw new IllegalStateException("null is not one of the union");
+            throw new IllegalStateException("the union has no null branch");
         }
         out.writeIndex(index);
         options[index].write(value, out);
@@ -85,7 +88,7 @@ final class UnionMapping implements Mapping {
     public @Nullable Object read(Decoder in) throws IOException {
         int index = in.readIndex();
         if (index < 0 || index >= options.length) {
-            throw new UnreadableRecordException("a union has no option " + index);
+            throw new UnreadableRecordException("the union has no branch " + index);
         }
         return options[index].read(in);
     }
@@ -96,7 +99,7 @@ final class UnionMapping implements Mapping {
 
     private static int known(@Nullable Integer index, Object value) {
         if (index == null) {
-            throw new UnreadableRecordException(value.getClass() + " is not one of the union");
+            throw new UnreadableRecordException(value.getClass() + " is not a branch of the union");
         }
         return index;
     }

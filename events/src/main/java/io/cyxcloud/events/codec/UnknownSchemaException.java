@@ -1,6 +1,8 @@
 package io.cyxcloud.events.codec;
 
-/** The record was written with a schema that this software does not have: it is likely newer. */
+/**
+ * Thrown when a record uses a schema that this software does not have, most likely because newer software wrote it.
+ */
 public final class UnknownSchemaException extends UnreadableRecordException {
     private static final long serialVersionUID = 1L;
 

@@ -2,7 +2,9 @@ package io.cyxcloud.events.codec;
 
 import org.jspecify.annotations.Nullable;
 
-/** Bytes that are not a record of the expected type: wrong magic, unknown schema, cut short. */
+/**
+ * Thrown when bytes are not a record of the expected type, for example because of a wrong magic byte, an unknown schema or truncation.
+ */
 public class UnreadableRecordException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -1,6 +1,8 @@
 package io.cyxcloud.events.identity;
 
-/** Whether requests may be signed with an access key. */
+/**
+ * Whether an access key may sign requests.
+ */
 public enum AccessKeyStatus {
     ACTIVE,
     INACTIVE

@@ -1,6 +1,8 @@
 package io.cyxcloud.events.identity;
 
-/** A user, group, role or managed policy. A name is unique among its kind. */
+/**
+ * An IAM user, group, role or managed policy. Names are unique within a kind.
+ */
 public record Entity(EntityKind kind, String name) {
     public static Entity user(String name) {
         return new Entity(EntityKind.USER, name);

@@ -1,6 +1,8 @@
 package io.cyxcloud.events.identity;
 
-/** What IAM knows by name, with its limits there. */
+/**
+ * The kinds of named IAM entity, with their IAM limits.
+ */
 public enum EntityKind {
     USER(IdentityLimits.USERS_MAX, IdentityLimits.NAME_CHARS_MAX, 2_048, 0),
     GROUP(300, 128, 5_120, 0),
@@ -20,7 +22,9 @@ public enum EntityKind {
         this.documentCharsMax = documentCharsMax;
     }
 
-    /** How many a cluster may have. */
+    /**
+ * Returns the maximum number of entities of this kind in a cluster.
+ */
     public int countMax() {
         return countMax;
     }
@@ -29,17 +33,23 @@ public enum EntityKind {
         return nameCharsMax;
     }
 
-    /** Characters of all of its own policies together; 0 for what has none. */
+    /**
+ * Returns the maximum total length of an entity's inline policies; 0 if this kind has none.
+ */
     public int inlineCharsMax() {
         return inlineCharsMax;
     }
 
-    /** Characters of its document; 0 for what has none. */
+    /**
+ * Returns the maximum length of an entity's document; 0 if this kind has none.
+ */
     public int documentCharsMax() {
         return documentCharsMax;
     }
 
-    /** Whether policies say what it may do. */
+    /**
+ * Returns whether policies can grant permissions to entities of this kind.
+ */
     public boolean hasPolicies() {
         return inlineCharsMax > 0;
     }

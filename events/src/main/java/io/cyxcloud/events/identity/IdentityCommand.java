@@ -4,19 +4,29 @@ import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.Quota;
 import org.jspecify.annotations.Nullable;
 
-/** Commands of {@code cyx.identity-commands}. Times are Unix ms taken by the sender. */
+/**
+ * Commands of {@code cyx.identity-commands}. Times are Unix ms from the sender's clock.
+ */
 public sealed interface IdentityCommand {
     CommandId commandId();
 
-    /** The user's name or the access key that it is about: the record key. */
+    /**
+ * Returns the entity name or access key that the command targets, which is the record key.
+ */
     String subject();
 
-    /** About a user or its access keys. */
+    /**
+ * A command about a user or its access keys.
+ */
     sealed interface OfUser extends IdentityCommand {}
 
-    /** About policies, groups or roles. */
+    /**
+ * A command about policies, groups or roles.
+ */
     sealed interface OfEntity extends IdentityCommand {
-        /** What it changes. */
+        /**
+ * Returns the entity that the command changes.
+ */
         Entity entity();
 
         long atMs();
@@ -28,11 +38,9 @@ public sealed interface IdentityCommand {
     }
 
     /**
-     * Creates a user under a name that nobody has.
-     *
-     * @param ownerId whom the user's buckets belong to: 64 hex digits, drawn at random and never
-     *     used again, so that a later user of the same name does not inherit them
-     */
+ * Creates a user under an unused name.
+ * @param ownerId owner id of the user's buckets: 64 random hex digits, never reused, so that a later user with the same name does not inherit the buckets
+ */
     record CreateUser(
             CommandId commandId, String name, String displayName, String ownerId, long atMs)
             implements OfUser {
@@ -43,9 +51,8 @@ public sealed interface IdentityCommand {
     }
 
     /**
-     * Deletes a user that has no access keys, policies or groups. Its buckets stay; the root key
-     * can reach them.
-     */
+ * Deletes a user that has no access keys, policies or groups. The user's buckets remain accessible to the root key.
+ */
     record DeleteUser(CommandId commandId, String name, long atMs) implements OfUser {
         @Override
         public String subject() {
@@ -53,7 +60,9 @@ public sealed interface IdentityCommand {
         }
     }
 
-    /** Limits what all of a user's buckets hold together. */
+    /**
+ * Sets the quota for all of a user's buckets combined.
+ */
     record SetUserQuota(CommandId commandId, String name, Quota quota, long atMs)
             implements OfUser {
         @Override
@@ -63,10 +72,9 @@ public sealed interface IdentityCommand {
     }
 
     /**
-     * Gives a user an access key, active.
-     *
-     * @param accessKey drawn at random by the sender, as the secret was
-     */
+ * Creates an active access key for a user.
+ * @param accessKey access key id, generated randomly by the sender, like the secret
+ */
     record CreateAccessKey(
             CommandId commandId, String user, String accessKey, SealedSecret secret, long atMs)
             implements OfUser {
@@ -93,12 +101,10 @@ public sealed interface IdentityCommand {
     }
 
     /**
-     * Creates a group, role or managed policy under a name that none of its kind has.
-     *
-     * @param id drawn at random by the sender and never used again; of a role 64 hex digits
-     * @param document of a managed policy what it says, of a role who may assume it; otherwise
-     *     empty
-     */
+ * Creates a group, role or managed policy under a name that is unused within its kind.
+ * @param id random id chosen by the sender and never reused; 64 hex digits for a role
+ * @param document JSON of a managed policy, or of a role's trust policy; otherwise empty
+ */
     record CreateEntity(
             CommandId commandId,
             Entity entity,
@@ -111,15 +117,16 @@ public sealed interface IdentityCommand {
     /** Deletes a group, role or managed policy that nothing depends on. */
     record DeleteEntity(CommandId commandId, Entity entity, long atMs) implements OfEntity {}
 
-    /** Replaces what a managed policy says, or who may assume a role. */
+    /**
+ * Replaces the document of a managed policy or the trust policy of a role.
+ */
     record ReplaceDocument(CommandId commandId, Entity entity, String document, long atMs)
             implements OfEntity {}
 
     /**
-     * Sets a policy of a user, group or role, or removes it.
-     *
-     * @param document null to remove it
-     */
+ * Sets or removes an inline policy of a user, group or role.
+ * @param document policy JSON; null to remove the policy
+ */
     record SetInlinePolicy(
             CommandId commandId, Entity entity, String policy, @Nullable String document, long atMs)
             implements OfEntity {}

@@ -4,12 +4,18 @@ import io.cyxcloud.events.state.EntityRow;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.Quota;
 
-/** Events of {@code cyx.identity-events}. Gateways fold them; secrets are in no other state. */
+/**
+ * Events of {@code cyx.identity-events}. Gateways fold these events, and no other state contains the secrets.
+ */
 public sealed interface IdentityEvent {
-    /** About a user or its access keys. */
+    /**
+ * An event about a user or its access keys.
+ */
     sealed interface OfUser extends IdentityEvent {}
 
-    /** About policies, groups or roles. */
+    /**
+ * An event about policies, groups or roles.
+ */
     sealed interface OfEntity extends IdentityEvent {}
 
     record UserCreated(
@@ -38,12 +44,14 @@ public sealed interface IdentityEvent {
     record AccessKeyDeleted(CommandId commandId, String user, String accessKey, long atMs)
             implements OfUser {}
 
-    /** A user, group, role or managed policy was created or changed: as it is from now on. */
+    /**
+ * A user, group, role or managed policy was created or changed.
+ * @param row the entity's new state
+ */
     record EntityChanged(CommandId commandId, EntityRow row, long atMs) implements OfEntity {}
 
     /**
-     * A group, role or managed policy was deleted, or a user has neither policies nor groups any
-     * more.
-     */
+ * A group, role or managed policy was deleted, or a user no longer has any policies or groups.
+ */
     record EntityDeleted(CommandId commandId, Entity entity, long atMs) implements OfEntity {}
 }

@@ -1,8 +1,7 @@
 package io.cyxcloud.events.identity;
 
 /**
- * A policy that is part of a user, group or role.
- *
- * @param document JSON
+ * A policy embedded in a user, group or role.
+ * @param document policy JSON
  */
 public record InlinePolicy(String name, String document) {}

@@ -4,9 +4,8 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.WrappedKey;
 
 /**
- * The secret of an access key as it is in the log: AES-256-GCM under a data key of its own.
- *
- * @param key the data key, wrapped
- * @param sealed the secret and a 16-byte tag; its associated data names the access key
+ * The secret of an access key as stored in the log, encrypted with AES-256-GCM under its own data key.
+ * @param key the wrapped data key
+ * @param sealed the encrypted secret and a 16-byte tag; the associated data identifies the access key
  */
 public record SealedSecret(WrappedKey key, Bytes sealed) {}

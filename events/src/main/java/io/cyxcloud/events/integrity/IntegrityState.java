@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 public record IntegrityState(long generation, boolean reconciling, @Nullable String finding) {
     public static final IntegrityState INITIAL = new IntegrityState(0, false, null);
 
-    /** Events of a superseded generation have no effect. */
+    /**
+ * Returns the state after an event. Events of a superseded generation have no effect.
+ */
     public IntegrityState apply(IntegrityEvent event) {
         boolean current = event.generation() == generation;
         return switch (event) {
@@ -35,7 +37,9 @@ public record IntegrityState(long generation, boolean reconciling, @Nullable Str
         };
     }
 
-    /** Whether derived records and state can be trusted to match the log. */
+    /**
+ * Returns whether derived records and state can be trusted to match the log.
+ */
     public boolean isIntact() {
         return !reconciling && finding == null;
     }

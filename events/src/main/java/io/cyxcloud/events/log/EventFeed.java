@@ -23,12 +23,14 @@ import org.apache.kafka.common.errors.WakeupException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads several topics from a time on, whole or the records of some keys, committed records only,
- * without a consumer group, and skips foreign records. One connection, {@link #BYTES_MAX} of
- * memory. One thread runs {@link #run} or calls {@link #drain}; any thread may {@link #close}.
+ * Reads committed records from several topics, starting at a given time and optionally filtered by key. Uses no consumer group and skips foreign records. Needs one connection and {@link #BYTES_MAX} of memory.
+ * 
+ * <p>One thread calls {@link #run} or {@link #drain}. Any thread may call {@link #close}.
  */
 public final class EventFeed implements AutoCloseable {
-    /** What the brokers send at a time. */
+    /**
+ * Maximum size of a fetch response.
+ */
     private static final int BYTES_MAX = 4 << 20;
 
     private static final int PARTITION_BYTES_MAX = 256 << 10;
@@ -60,7 +62,9 @@ public final class EventFeed implements AutoCloseable {
             return new LogPosition(record.partition(), record.offset());
         }
 
-        /** Unix ms. */
+        /**
+ * Returns the record timestamp, Unix ms.
+ */
         public long timestampMs() {
             return record.timestamp();
         }
@@ -82,25 +86,25 @@ public final class EventFeed implements AutoCloseable {
         }
     }
 
-    /** Takes one record; called by the thread that reads, in order within a partition. */
+    /**
+ * Receives records on the reading thread, in offset order within each partition.
+ */
     public interface Sink {
         void accept(Entry entry);
     }
 
     /**
-     * Begins at the first record that is not older, of each partition.
-     *
-     * @param sinceMs Unix ms, by topic
-     */
+ * Creates a feed that starts, in each partition, at the first record at or after the given time.
+ * @param sinceMs start time for each topic, Unix ms
+ */
     public EventFeed(KafkaAccess kafka, Map<Topic<?>, Long> sinceMs) {
         this(kafka, sinceMs, null);
     }
 
     /**
-     * The same for the records of some keys, of whose partitions alone it reads.
-     *
-     * @param keys as {@link RecordKeys} has them; null for all
-     */
+ * Creates a feed for the given keys. It reads only the partitions of those keys.
+ * @param keys record keys from {@link RecordKeys}; null for all
+ */
     public EventFeed(KafkaAccess kafka, Map<Topic<?>, Long> sinceMs, @Nullable Set<Bytes> keys) {
         this.keys = keys == null ? null : Set.copyOf(keys);
         for (Topic<?> topic : sinceMs.keySet()) {
@@ -137,7 +141,7 @@ public final class EventFeed implements AutoCloseable {
             Long at = found.get(partition);
             if (at == null) {
                 consumer.seekToEnd(List.of(partition));
-                var _ = consumer.position(partition); // seeks are lazy; the end is of now
+                var _ = consumer.position(partition); // seeks are lazy, so resolve the end offset now
             } else {
                 consumer.seek(partition, at);
             }
@@ -156,16 +160,17 @@ public final class EventFeed implements AutoCloseable {
                         .distinct();
     }
 
-    /** Hands on what is there at this moment, and returns. */
+    /**
+ * Passes all records up to the current end offsets to the sink, then returns.
+ */
     public void drain(Sink sink) {
         readTo(consumer.endOffsets(consumer.assignment()), sink);
     }
 
     /**
-     * Hands on exactly what is before these ends, and returns. The last thing that a feed does.
-     *
-     * @param ends as {@link #ends} gives them; of a partition that is not named nothing is read
-     */
+ * Passes exactly the records before the given end offsets to the sink, then returns. The feed must not be read afterwards.
+ * @param ends end offsets as returned by {@link #ends}; partitions that are not listed are skipped
+ */
     public void drain(Map<String, List<Long>> ends, Sink sink) {
         Map<TopicPartition, Long> offsets = new HashMap<>();
         ends.forEach((topic, ofTopic) -> {
@@ -195,7 +200,9 @@ public final class EventFeed implements AutoCloseable {
         }
     }
 
-    /** Where the topics end at this moment, by partition. */
+    /**
+ * Returns the current end offsets of each topic, indexed by partition.
+ */
     public Map<String, List<Long>> ends() {
         Map<String, List<Long>> ends = new TreeMap<>();
         consumer.endOffsets(consumer.assignment()).entrySet().stream()
@@ -206,7 +213,9 @@ public final class EventFeed implements AutoCloseable {
         return ends;
     }
 
-    /** Hands on records as they come, until {@link #close}. Closes the consumer at its end. */
+    /**
+ * Passes records to the sink until {@link #close} is called, then closes the consumer.
+ */
     public void run(Sink sink) {
         try {
             while (!closed) {
@@ -221,7 +230,9 @@ public final class EventFeed implements AutoCloseable {
         }
     }
 
-    /** Ends {@link #run} soon. When nothing runs the feed, call {@link #closeIdle} instead. */
+    /**
+ * Signals {@link #run} to return. If no thread runs the feed, call {@link #closeIdle} instead.
+ */
     @Override
     public void close() {
         closed = true;

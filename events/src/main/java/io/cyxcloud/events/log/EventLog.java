@@ -15,25 +15,21 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends commands and events: one idempotent, non-transactional producer with acks=all.
- * Thread-safe; one a process is enough. It must stay non-transactional: readers compare the end
- * offset of a command topic with the last record that they applied, and a transaction marker would
- * be an offset that no reader ever applies.
- *
- * <p>Bounded by {@link Limits}: at the buffer limit an append blocks for {@code blockMax}, then
- * fails.
+ * Appends commands and events through one idempotent, non-transactional producer with acks=all. Thread-safe; one instance per process is enough.
+ * 
+ * <p>The producer must stay non-transactional. Readers compare the end offset of a command topic with the last record that they applied, and no reader ever applies a transaction marker.
+ * 
+ * <p>When the buffer set by {@link Limits} is full, an append blocks for {@code blockMax} and then fails.
  */
 public final class EventLog implements AutoCloseable {
     /**
-     * The bounds of a log client.
-     *
-     * @param lingerMs how long a record may wait for company
-     * @param bufferBytesMax records not yet acknowledged
-     * @param blockMax how long an append may wait for room or for the topic's metadata
-     * @param deliveryMax how long a record is retried before its append fails
-     * @param awaited whether callers wait for their records: then these linger only while others
-     *     keep coming, and are not compressed, which takes 128 KiB of buffers however small a batch
-     */
+ * Buffering and timeout settings of the producer.
+ * @param lingerMs how long a record may wait to be batched
+ * @param bufferBytesMax memory for unacknowledged records
+ * @param blockMax how long an append may wait for buffer space or topic metadata
+ * @param deliveryMax how long a record is retried before its append fails
+ * @param awaited whether callers wait for acknowledgements. If so, records linger only while more keep arriving, and compression is off because it needs 128 KiB of buffers for even a small batch
+ */
     public record Limits(
             int lingerMs,
             long bufferBytesMax,
@@ -44,11 +40,15 @@ public final class EventLog implements AutoCloseable {
         public static final Limits PROMPT =
                 new Limits(5, 32L << 20, Duration.ofSeconds(5), Duration.ofSeconds(20), true);
 
-        /** For facts that nobody waits for and that must not be lost while the process lives. */
+        /**
+ * For records that no caller waits for but that must not be lost while the process runs.
+ */
         public static final Limits PATIENT =
                 new Limits(5, 32L << 20, Duration.ofSeconds(5), Duration.ofDays(1));
 
-        /** For records that linger their time. */
+        /**
+ * Creates limits for records that are not awaited and always linger.
+ */
         public Limits(int lingerMs, long bufferBytesMax, Duration blockMax, Duration deliveryMax) {
             this(lingerMs, bufferBytesMax, blockMax, deliveryMax, false);
         }
@@ -80,7 +80,7 @@ public final class EventLog implements AutoCloseable {
                                 true,
                                 "linger.ms",
                                 limits.lingerMs(),
-                                // what comes meanwhile goes together in the next request
+                                // records that arrive during a request are batched into the next one
                                 "max.in.flight.requests.per.connection",
                                 1,
                                 "buffer.memory",
@@ -103,11 +103,9 @@ public final class EventLog implements AutoCloseable {
     }
 
     /**
-     * Appends to the partition that the key belongs to.
-     *
-     * @return completes with the position once all in-sync replicas have the record, or with {@link
-     *     LogUnavailableException}
-     */
+ * Appends a record to the partition of its key.
+ * @return a future that completes with the position once all in-sync replicas have the record, or fails with {@link LogUnavailableException}
+ */
     public <T> CompletableFuture<LogPosition> append(Topic<T> topic, byte[] key, T value) {
         int partition;
         try {
@@ -118,7 +116,9 @@ public final class EventLog implements AutoCloseable {
         return append(topic, partition, key, value);
     }
 
-    /** Appends to a partition by number. */
+    /**
+ * Appends a record to the given partition.
+ */
     public <T> CompletableFuture<LogPosition> append(
             Topic<T> topic, int partition, byte[] key, T value) {
         CompletableFuture<LogPosition> done = new CompletableFuture<>();
@@ -153,10 +153,9 @@ public final class EventLog implements AutoCloseable {
     }
 
     /**
-     * Partitions of a topic, as the brokers say; cached by the producer.
-     *
-     * @throws LogUnavailableException when no broker answers within {@code blockMax}
-     */
+ * Returns the partition count of a topic, from the producer's metadata cache.
+ * @throws LogUnavailableException if no broker responds within {@code blockMax}
+ */
     public int partitionCount(Topic<?> topic) {
         try {
             return producer.partitionsFor(topic.name()).size();
@@ -165,12 +164,16 @@ public final class EventLog implements AutoCloseable {
         }
     }
 
-    /** When it took its records. */
+    /**
+ * Returns a lookup for record timestamps on the same brokers.
+ */
     public RecordTimes times() {
         return times;
     }
 
-    /** Waits for what was appended, for a few seconds at most, then lets go. */
+    /**
+ * Waits up to five seconds for pending appends, then closes the producer.
+ */
     @Override
     public void close() {
         if (groups != null) {
@@ -179,7 +182,7 @@ public final class EventLog implements AutoCloseable {
         producer.close(Duration.ofSeconds(5));
     }
 
-    @SuppressWarnings("unchecked") // the map holds a topic's own codec
+    @SuppressWarnings("unchecked") // each topic maps to the codec of its own value type
     private <T> AvroCodec<T> codec(Topic<T> topic) {
         return (AvroCodec<T>) codecs.computeIfAbsent(topic, t -> AvroCodec.ofEvents(t.valueType()));
     }

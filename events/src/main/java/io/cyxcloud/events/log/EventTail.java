@@ -13,17 +13,20 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.WakeupException;
 
 /**
- * Reads one topic from its beginning or from now on, all partitions, committed records only,
- * without a consumer group. One thread runs {@link #run}; any thread may {@link #close}.
+ * Reads the committed records of all partitions of one topic, from its beginning or its current end. Uses no consumer group. One thread calls {@link #run}; any thread may call {@link #close}.
  */
 public final class EventTail<T> implements AutoCloseable {
-    /** Where to begin. */
+    /**
+ * The start position.
+ */
     public enum From {
         BEGINNING,
         NOW
     }
 
-    /** Takes one record; called by the thread that runs the tail, in order within a partition. */
+    /**
+ * Receives records on the reading thread, in offset order within each partition.
+ */
     public interface Sink<T> {
         void accept(LogPosition position, long timestampMs, T value);
 
@@ -68,15 +71,19 @@ public final class EventTail<T> implements AutoCloseable {
             case BEGINNING -> consumer.seekToBeginning(partitions);
             case NOW -> consumer.seekToEnd(partitions);
         }
-        partitions.forEach(consumer::position); // seeks are lazy; "now" is this moment
+        partitions.forEach(consumer::position); // seeks are lazy, so resolve the positions now
     }
 
-    /** Whether there is such a topic: without one there is nothing to read, now and later. */
+    /**
+ * Returns whether the topic existed when the tail was created. If not, the tail never delivers a record.
+ */
     public boolean isThere() {
         return !consumer.assignment().isEmpty();
     }
 
-    /** Hands on what is there at this moment, and returns. */
+    /**
+ * Passes all records up to the current end offsets to the sink, then returns.
+ */
     public void drain(Sink<T> sink) {
         Map<TopicPartition, Long> ends = consumer.endOffsets(consumer.assignment());
         while (!closed
@@ -86,7 +93,9 @@ public final class EventTail<T> implements AutoCloseable {
         }
     }
 
-    /** Hands on records as they come, until {@link #close}. Closes the consumer at its end. */
+    /**
+ * Passes records to the sink until {@link #close} is called, then closes the consumer.
+ */
     public void run(Sink<T> sink) {
         try {
             while (!closed) {
@@ -101,7 +110,9 @@ public final class EventTail<T> implements AutoCloseable {
         }
     }
 
-    /** Ends {@link #run} soon. When nothing runs the tail, call {@link #closeIdle} instead. */
+    /**
+ * Signals {@link #run} to return. If no thread runs the tail, call {@link #closeIdle} instead.
+ */
     @Override
     public void close() {
         closed = true;

@@ -8,13 +8,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How long what failed waits before it starts again: the first few times not at all, so that a
- * passing fault costs nothing; then a pause that doubles up to {@link #PAUSE_MAX}, so that a fault
- * that stays, such as a full disk, does not keep a core busy. A quiet time of {@link #QUIET} after
- * the last pause ends the count. Thread-safe.
+ * Exponential backoff for restarting a failed component. The first few restarts are immediate, so a transient failure costs no time. The delay then doubles up to {@link #PAUSE_MAX}, so a persistent failure such as a full disk does not keep a core busy. The backoff resets {@link #QUIET} after the last delay ended. Thread-safe.
  */
 public final class FaultPauses implements AutoCloseable {
-    /** Failures in a row that are answered at once. */
+    /**
+ * Number of consecutive failures that are retried without a delay.
+ */
     static final int AT_ONCE = 3;
 
     static final Duration PAUSE_MIN = Duration.ofMillis(250);
@@ -31,8 +30,9 @@ public final class FaultPauses implements AutoCloseable {
     private long quietFromNs;
 
     /**
-     * @param name what the log calls it
-     */
+ * Creates a backoff.
+ * @param name component name for log messages
+ */
     public FaultPauses(String name) {
         this(name, System::nanoTime);
     }
@@ -42,13 +42,15 @@ public final class FaultPauses implements AutoCloseable {
         this.nanoTime = nanoTime;
     }
 
-    /** Logs the fault and waits, on the thread that failed. */
+    /**
+ * Logs the failure and blocks the calling thread for the next delay.
+ */
     public void pause(Throwable fault) {
         Duration pause = nextPause();
         LOG.error(
-                "{} failed; it starts again {}",
+                "{} failed; restarting {}",
                 name,
-                pause.isZero() ? "at once" : "in " + pause.toMillis() + " ms",
+                pause.isZero() ? "immediately" : "in " + pause.toMillis() + " ms",
                 fault);
         try {
             var _ = closed.await(pause.toNanos(), TimeUnit.NANOSECONDS);
@@ -57,7 +59,9 @@ public final class FaultPauses implements AutoCloseable {
         }
     }
 
-    /** How long what fails now waits. */
+    /**
+ * Records a failure and returns the delay before the restart.
+ */
     synchronized Duration nextPause() {
         long nowNs = nanoTime.getAsLong();
         if (failures > 0 && nowNs - quietFromNs >= QUIET.toNanos()) {
@@ -78,7 +82,9 @@ public final class FaultPauses implements AutoCloseable {
         return pause.compareTo(PAUSE_MAX) < 0 ? pause : PAUSE_MAX;
     }
 
-    /** Ends the pauses, now and from now on. */
+    /**
+ * Ends all current waits and makes future waits return immediately.
+ */
     @Override
     public void close() {
         closed.countDown();

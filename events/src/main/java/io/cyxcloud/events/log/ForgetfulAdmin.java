@@ -11,13 +11,14 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.metrics.KafkaMetric;
 
 /**
- * Kafka's admin client remembers a partition's leader until a call fails, and waits a minute for
- * one that has left the cluster. Kafka Streams asks it for the ends of changelogs in each rebalance
- * and before each restore, which is just when a broker is lost. This one fails early and asks
- * again. Thread-safe.
+ * An admin client that retries offset lookups with short timeouts. Thread-safe.
+ * 
+ * <p>Kafka's admin client caches a partition's leader until a call fails, and waits a minute for a leader that has left the cluster. Kafka Streams looks up changelog end offsets in each rebalance and before each restore, which is exactly when a broker has been lost.
  */
 final class ForgetfulAdmin extends ForwardingAdmin {
-    /** The n-th attempt has n times so long: all together about Kafka's minute. */
+    /**
+ * Attempt n gets n times this timeout. The total is close to Kafka's default of one minute.
+ */
     private static final int FIRST_ATTEMPT_MS = 1_000;
 
     private static final int ATTEMPTS_MAX = 10;
@@ -26,7 +27,9 @@ final class ForgetfulAdmin extends ForwardingAdmin {
         super(config);
     }
 
-    /** Waits for the result, as Kafka Streams would next. */
+    /**
+ * Blocks until the result is available. Kafka Streams would wait for it next anyway.
+ */
     @Override
     public ListOffsetsResult listOffsets(
             Map<TopicPartition, OffsetSpec> wanted, ListOffsetsOptions options) {
@@ -44,7 +47,7 @@ final class ForgetfulAdmin extends ForwardingAdmin {
 
     @Override
     public void registerMetricForSubscription(KafkaMetric metric) {
-        // the superclass would throw; our metrics are scraped, not pushed to brokers
+        // the superclass would throw; metrics are scraped, not pushed to brokers
     }
 
     @Override
@@ -59,7 +62,7 @@ final class ForgetfulAdmin extends ForwardingAdmin {
         } catch (ExecutionException e) {
             return e.getCause() instanceof TimeoutException;
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // the caller's own wait ends by it
+            Thread.currentThread().interrupt(); // the restored interrupt ends the caller's own wait
             return false;
         }
     }

@@ -5,24 +5,24 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.errors.InterruptException;
 
 /**
- * Ends a producer's lingering when no company is coming. A record that comes alone is sent at once;
- * while others keep coming, they are left to linger and travel together, through the broker and
- * through every fold behind it, where a batch costs ten times what a record does.
- *
- * <p>Nothing depends on it but time: whatever it does not flush is sent when it has lingered. While
- * a flush waits for a slow broker, the producer sends everything at once. Thread-safe.
+ * Flushes a producer as soon as records stop arriving. A lone record is sent immediately. Under load, records linger and are batched through the broker and every downstream fold, where a batch costs ten times as much as a record.
+ * 
+ * <p>This class affects only latency: records that it does not flush are sent after the linger time. While a flush waits for a slow broker, the producer sends everything immediately. Thread-safe.
  */
 final class GroupCommit implements AutoCloseable {
-    /** So long it looks for company at a time. */
+    /**
+ * Interval between checks for new records.
+ */
     private static final long LOOK_NS = 1_000_000;
 
-    /** Records in one look that are worth another. */
+    /**
+ * Number of records in one interval that makes the interval busy.
+ */
     static final int COMPANY_MIN = 2;
 
     /**
-     * So many looks with company make up for one without: a crowd's threads may have had no core,
-     * whereas a few callers who all wait never keep it up so long.
-     */
+ * Number of busy intervals that excuse one idle interval. Under heavy load a gap may mean only that the callers were not scheduled. A few blocking callers never sustain a run this long.
+ */
     static final int LOOKS_PER_GAP = 3;
 
     private static final int CREDIT_MAX = 5 * LOOKS_PER_GAP;
@@ -33,22 +33,25 @@ final class GroupCommit implements AutoCloseable {
     private final Thread thread;
 
     /**
-     * Begins.
-     *
-     * @param flush sends what lingers, and waits for its acknowledgements
-     */
+ * Starts the flusher thread.
+ * @param flush sends the lingering records and waits for their acknowledgements
+ */
     GroupCommit(Runnable flush) {
         this(flush, () -> LockSupport.parkNanos(LOOK_NS));
     }
 
-    /** With another way to let a look's time pass. */
+    /**
+ * Starts the flusher thread with a custom wait for each interval.
+ */
     GroupCommit(Runnable flush, Runnable look) {
         this.flush = flush;
         this.look = look;
         this.thread = Thread.ofPlatform().daemon().name("group-commit").start(this::run);
     }
 
-    /** The producer has taken a record. */
+    /**
+ * Signals that the producer has accepted a record.
+ */
     void appended() {
         appended.release();
     }

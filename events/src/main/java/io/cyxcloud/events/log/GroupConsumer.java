@@ -8,9 +8,13 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.RangeAssignor;
 
-/** Consumers that share the work of a group, whose position is what they commit themselves. */
+/**
+ * Opens and closes consumers that share a consumer group and commit their offsets manually.
+ */
 public final class GroupConsumer {
-    /** A member that was killed holds its partitions for so long. */
+    /**
+ * Session timeout: how long a killed member keeps its partitions.
+ */
     public static final int SESSION_MS = 10_000;
 
     private static final int BATCH_RECORDS_MAX = 500;
@@ -18,12 +22,16 @@ public final class GroupConsumer {
 
     private GroupConsumer() {}
 
-    /** Opens one, which is still to subscribe. A group begins at the beginning. */
+    /**
+ * Opens a consumer, which the caller must subscribe. A new group starts at the earliest offset.
+ */
     public static KafkaConsumer<byte[], byte[]> open(KafkaAccess kafka, String group) {
         return open(kafka, group, Map.of());
     }
 
-    /** As {@link #open(KafkaAccess, String)}, with additional client properties. */
+    /**
+ * Like {@link #open(KafkaAccess, String)}, with additional client properties.
+ */
     public static KafkaConsumer<byte[], byte[]> open(
             KafkaAccess kafka, String group, Map<String, ?> more) {
         Map<String, Object> properties = new HashMap<>(more);
@@ -37,16 +45,15 @@ public final class GroupConsumer {
                         BATCH_RECORDS_MAX,
                         "session.timeout.ms",
                         SESSION_MS,
-                        // gives all up at each change: positions are then the committed ones
+                        // revokes all partitions on each rebalance, so positions reset to the committed offsets
                         "partition.assignment.strategy",
                         RangeAssignor.class.getName()));
         return kafka.reader(properties);
     }
 
     /**
-     * Closes one and leaves its group. The group may be waiting for a member that was killed: this
-     * one does not.
-     */
+ * Closes a consumer and leaves its group. Uses a short timeout, because the group may be waiting for a killed member.
+ */
     public static void leave(Consumer<?, ?> consumer) {
         consumer.close(CloseOptions.timeout(FAREWELL_MAX));
     }

@@ -6,7 +6,9 @@ import io.cyxcloud.events.topic.Topics;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Follows {@code cyx.log-integrity} on a thread of its own. Thread-safe. */
+/**
+ * Follows {@code cyx.log-integrity} on a dedicated thread. Thread-safe.
+ */
 public final class IntegrityView implements AutoCloseable {
     private static final Duration STOP_MAX = Duration.ofSeconds(5);
 

@@ -10,20 +10,16 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * How to reach the brokers.
- *
- * @param bootstrapServers host:port, comma-separated
- * @param properties further Kafka client properties (security and the like)
+ * Connection settings for the Kafka brokers.
+ * @param bootstrapServers comma-separated host:port pairs
+ * @param properties additional Kafka client properties, such as security settings
  */
 public record KafkaAccess(String bootstrapServers, Map<String, String> properties) {
     private static final Duration FAREWELL_MAX = Duration.ofMillis(20);
 
     /**
-     * What lets a client get away from a broker that is silent: frozen, cut off or without power. A
-     * client asks for new leaders where a connection is being made, sooner than make another. With
-     * Kafka's defaults it is connecting to the silent broker again before it asks, time after time;
-     * so here the longest pause before asking is below the shortest before connecting.
-     */
+ * Defaults that let a client fail over from a frozen, partitioned or powered-off broker. For metadata requests, a client prefers a connection in progress to opening a new one. With Kafka's defaults it is always reconnecting to the dead broker by the time it retries. These settings keep the longest retry backoff below the shortest reconnect backoff.
+ */
     private static final Map<String, String> DEFAULTS =
             Map.of(
                     "retry.backoff.max.ms", "100",
@@ -42,16 +38,17 @@ public record KafkaAccess(String bootstrapServers, Map<String, String> propertie
     }
 
     /**
-     * For clients that others wait for: they turn from a silent broker after five seconds, not
-     * thirty, unless the properties say otherwise. Not for large answers on slow links.
-     */
+ * Returns settings for latency-sensitive clients, with a request timeout of 5 seconds instead of 30 unless one is configured. Unsuitable for large responses on slow links.
+ */
     public KafkaAccess prompt() {
         Map<String, String> all = new HashMap<>(properties);
         all.putIfAbsent("request.timeout.ms", String.valueOf(PROMPT_ANSWER_MAX.toMillis()));
         return new KafkaAccess(bootstrapServers, all);
     }
 
-    /** These and {@code more} as client properties; {@code more} wins. */
+    /**
+ * Returns the client properties, with {@code more} taking precedence.
+ */
     public Properties with(Map<String, ?> more) {
         Map<String, Object> all = new HashMap<>(DEFAULTS);
         all.putAll(properties);
@@ -63,11 +60,9 @@ public record KafkaAccess(String bootstrapServers, Map<String, String> propertie
     }
 
     /**
-     * Opens a consumer of records as they are, whose position nobody commits for it, and which sees
-     * what is committed and makes no topic.
-     *
-     * @param more further client properties; they win
-     */
+ * Opens a raw-bytes consumer that reads only committed records, does not auto-commit and does not create topics.
+ * @param more additional client properties, which take precedence
+ */
     public KafkaConsumer<byte[], byte[]> reader(Map<String, ?> more) {
         Map<String, Object> all = new HashMap<>();
         all.put("enable.auto.commit", false);
@@ -79,9 +74,8 @@ public record KafkaAccess(String bootstrapServers, Map<String, String> propertie
     }
 
     /**
-     * Closes a consumer that no group waits for, without the half second that a broker takes to
-     * answer the fetch under way.
-     */
+ * Closes a consumer that is not in a group, without waiting up to half a second for its in-flight fetch.
+ */
     public static void letGo(Consumer<?, ?> consumer) {
         consumer.close(CloseOptions.timeout(FAREWELL_MAX));
     }

@@ -1,4 +1,6 @@
 package io.cyxcloud.events.log;
 
-/** Where a record is in its topic. */
+/**
+ * The partition and offset of a record.
+ */
 public record LogPosition(int partition, long offset) {}

@@ -9,9 +9,8 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record of any topic as the brokers have it, undecoded.
- *
- * @param timestampMs Unix ms
+ * An undecoded Kafka record from any topic. Log exports consist of these.
+ * @param timestampMs record timestamp set by the writer or the broker, Unix ms
  */
 public record LoggedRecord(
         String topic,
@@ -40,7 +39,9 @@ public record LoggedRecord(
         return content == null ? null : content.toArray();
     }
 
-    /** About the bytes that it takes. */
+    /**
+ * Returns the approximate size in bytes.
+ */
     public int size() {
         int size = topic.length() + 2 * Long.BYTES + Integer.BYTES;
         size += key == null ? 0 : key.size();

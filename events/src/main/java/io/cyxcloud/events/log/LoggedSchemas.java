@@ -19,8 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The schemas in the log itself: newer software puts its own there before it is used, so that what
- * runs beside it can read what it writes. Thread-safe.
+ * The schemas stored in the log itself. Newer software publishes its schemas before using them, so that older processes can read its records. Thread-safe.
  */
 public final class LoggedSchemas implements SchemaSource {
     private static final Logger LOG = LoggerFactory.getLogger(LoggedSchemas.class);
@@ -31,7 +30,9 @@ public final class LoggedSchemas implements SchemaSource {
     private final Map<Integer, Schema> known = new HashMap<>();
     private long nextLookNs = System.nanoTime();
 
-    /** Connects when first asked. */
+    /**
+ * Creates a source that connects on first use.
+ */
     public LoggedSchemas(KafkaAccess kafka) {
         Map<String, String> properties = new HashMap<>(kafka.properties());
         properties.put("default.api.timeout.ms", String.valueOf(ANSWER_MS_MAX));
@@ -48,11 +49,10 @@ public final class LoggedSchemas implements SchemaSource {
     }
 
     /**
-     * Puts those there that the log lacks.
-     *
-     * @return how many it lacked
-     * @throws RegistryUnavailableException when the log does not answer
-     */
+ * Publishes the bundled schemas that the log lacks.
+ * @return the number of schemas that were missing
+ * @throws RegistryUnavailableException if the brokers do not respond
+ */
     public synchronized int publish(SchemaBundle bundle) {
         read();
         List<Schema> lacking =
@@ -67,7 +67,7 @@ public final class LoggedSchemas implements SchemaSource {
                     .join();
         } catch (CompletionException e) {
             throw new RegistryUnavailableException(
-                    "%s takes no records: %s".formatted(Topics.SCHEMAS, e.getMessage()), e);
+                    "cannot append to %s: %s".formatted(Topics.SCHEMAS, e.getMessage()), e);
         }
         return lacking.size();
     }

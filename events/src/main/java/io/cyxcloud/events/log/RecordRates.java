@@ -11,9 +11,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * How many records a second topics took lately, from their offsets alone: two requests to the
- * brokers, however many records there are. Exact for topics that no transaction writes to; others
- * count the ends of transactions, too. For one thread.
+ * Computes recent record rates from topic offsets, with two broker requests regardless of volume. Rates of transactional topics include transaction markers; other rates are exact. Not thread-safe.
  */
 public final class RecordRates implements AutoCloseable {
     private static final int QUESTION_MS_MAX = 5_000;
@@ -46,21 +44,20 @@ public final class RecordRates implements AutoCloseable {
                                 .map(p -> new TopicPartition(p.topic(), p.partition()))
                                 .toList());
             }
-            // nothing is read; but of others than these it warns when it is told their ends
+            // nothing is fetched, but the consumer warns about end offsets of unassigned partitions
             consumer.assign(partitions.values().stream().flatMap(List::stream).toList());
         } catch (KafkaException e) {
             consumer.close();
-            throw new LogUnavailableException("no broker answers: " + e.getMessage(), e);
+            throw new LogUnavailableException("no broker responded: " + e.getMessage(), e);
         }
     }
 
     /**
-     * Records a second of each topic.
-     *
-     * @param nowMs Unix ms
-     * @param over how far back to look
-     * @throws LogUnavailableException when no broker answers within seconds
-     */
+ * Returns the records per second of each topic.
+ * @param nowMs Unix ms
+ * @param over length of the averaging window, which ends at {@code nowMs}
+ * @throws LogUnavailableException if no broker responds within seconds
+ */
     public Map<Topic<?>, Double> perSecond(long nowMs, Duration over) {
         List<TopicPartition> all = partitions.values().stream().flatMap(List::stream).toList();
         Map<TopicPartition, Long> times = new HashMap<>();
@@ -80,7 +77,7 @@ public final class RecordRates implements AutoCloseable {
             });
             return rates;
         } catch (KafkaException e) {
-            throw new LogUnavailableException("no broker answers: " + e.getMessage(), e);
+            throw new LogUnavailableException("no broker responded: " + e.getMessage(), e);
         }
     }
 

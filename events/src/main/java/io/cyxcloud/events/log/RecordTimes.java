@@ -13,8 +13,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * When the log took a record. Each question opens a connection of its own: it is for those that
- * people ask. Thread-safe.
+ * Looks up the timestamp of a record. Each lookup opens a new connection, so use it only for interactive requests. Thread-safe.
  */
 public final class RecordTimes {
     private static final Duration QUESTION_MAX = Duration.ofSeconds(5);
@@ -26,11 +25,10 @@ public final class RecordTimes {
     }
 
     /**
-     * When the log took the record at a position.
-     *
-     * @return Unix ms; nothing where there is no record, or not yet
-     * @throws LogUnavailableException when no broker answers within seconds
-     */
+ * Returns the timestamp of the record at a position.
+ * @return Unix ms; empty if there is no record at that position
+ * @throws LogUnavailableException if no broker responds within seconds
+ */
     public OptionalLong find(Topic<?> topic, LogPosition position) {
         TopicPartition partition = new TopicPartition(topic.name(), position.partition());
         try (KafkaConsumer<byte[], byte[]> consumer = consumer()) {
@@ -49,7 +47,7 @@ public final class RecordTimes {
             for (ConsumerRecord<byte[], byte[]> record : consumer.poll(QUESTION_MAX)) {
                 return OptionalLong.of(record.timestamp());
             }
-            throw new TimeoutException("nothing was read within " + QUESTION_MAX);
+            throw new TimeoutException("no record was read within " + QUESTION_MAX);
         } catch (KafkaException e) {
             throw new LogUnavailableException(
                     partition + " is not available: " + e.getMessage(), e);

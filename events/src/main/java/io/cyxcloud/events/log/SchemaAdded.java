@@ -1,9 +1,7 @@
 package io.cyxcloud.events.log;
 
 /**
- * Event of {@code cyx.schemas}: records of the log may be written by this schema. Its own schema
- * never changes.
- *
- * @param schema of Avro, as JSON
+ * Publishes a schema on {@code cyx.schemas} for software that lacks it. The schema of this event never changes.
+ * @param schema complete Avro schema as JSON; the schema id is derived from it
  */
 public record SchemaAdded(String schema) {}

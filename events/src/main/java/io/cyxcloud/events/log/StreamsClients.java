@@ -7,16 +7,18 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.processor.internals.DefaultKafkaClientSupplier;
 
-/** The clients of Kafka Streams, but for an admin client that forgets lost leaders. Thread-safe. */
+/**
+ * Supplies the default Kafka Streams clients, except for an admin client that recovers quickly from a lost leader. Thread-safe.
+ */
 public class StreamsClients extends DefaultKafkaClientSupplier {
-    /** A thread that stands still for one has been fenced already, if it had anything to do. */
+    /**
+ * The rebalance timeout, in transaction timeouts. A busy thread is fenced after stalling for just one.
+ */
     private static final int TRANSACTIONS_PER_REBALANCE_MAX = 3;
 
     /**
-     * Properties that say how long a stream thread may stand still, in a transaction and in a
-     * rebalance. The second is also how long a thread that joins waits for a coordinator that has
-     * fallen silent, without a heartbeat and with its stores locked: five minutes by default.
-     */
+ * Returns properties that limit how long a stream thread may stall in a transaction and in a rebalance. The rebalance limit, five minutes by default, is also how long a joining thread waits for an unresponsive coordinator, without heartbeats and with its stores locked.
+ */
     public static Map<String, Integer> patience(int transactionMs) {
         return Map.of(
                 StreamsConfig.producerPrefix(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG),

@@ -4,17 +4,23 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
 
-/** Maps that drop their first entry when one too many is put. The maps are not thread-safe. */
+/**
+ * Creates maps that evict their eldest entry when they exceed a maximum size. The maps are not thread-safe.
+ */
 public final class BoundedMaps {
 
     private BoundedMaps() {}
 
-    /** Drops the key that came first; a new value does not make a key younger. */
+    /**
+ * Returns a map that evicts in insertion order. Replacing a value does not change the order.
+ */
     public static <K, V> SequencedMap<K, V> fifo(int entriesMax) {
         return bounded(entriesMax, /* accessOrder= */ false);
     }
 
-    /** Drops the key that was least recently read or written. */
+    /**
+ * Returns a map that evicts the least recently read or written key.
+ */
     public static <K, V> SequencedMap<K, V> lru(int entriesMax) {
         return bounded(entriesMax, /* accessOrder= */ true);
     }

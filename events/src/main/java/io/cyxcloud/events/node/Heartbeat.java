@@ -5,26 +5,21 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeLocation;
 
 /**
- * A node says once a second that it lives.
- *
- * @param sequence counts from 1 at each start of the node
- * @param startedMs when this process of the node began, Unix ms
- * @param degradedReason empty when every disk is sound, otherwise why not
+ * The liveness and status report that each storage node sends once a second.
+ * @param sequence heartbeat counter, which restarts at 1 with the node process
+ * @param startedMs start time of the node process, Unix ms
+ * @param degradedReason why a disk is unhealthy; empty if all disks are healthy
  * @param softwareVersion version of the node's software
- * @param failedReason empty while anything can be written, otherwise why not
- * @param readP99Us 99th percentile of disk reads since the last heartbeat, microseconds; 0 without
- *     any
- * @param writeP99Us the same of durable writes
- * @param scrubPermille how much of what is stored this round of scrubbing has verified, 0 to 1,000
- * @param corruptCount shards that scrubbing found corrupt since the node started
- * @param liveBytes of {@code usedBytes}, those of shards that were not deleted; -1 in records of
- *     older software
- * @param gatewayReadCount reads of gateways that were answered since the last heartbeat
- * @param gatewayReadP99Us 99th percentile of the time that they took on the node, waiting included,
- *     microseconds; 0 without any
- * @param gatewayReadBytes bytes that they were answered with
- * @param availableBytes bytes that it can store before it is full, by its capacity and its file
- *     system; -1 if unknown
+ * @param failedReason why the node cannot write at all; empty while it can
+ * @param readP99Us 99th percentile disk read latency since the last heartbeat, in microseconds; 0 without reads
+ * @param writeP99Us 99th percentile durable write latency since the last heartbeat, in microseconds; 0 without writes
+ * @param scrubPermille progress of the current scrub pass, 0 to 1,000
+ * @param corruptCount corrupt shards that scrubbing has found since the node started
+ * @param liveBytes the part of {@code usedBytes} that belongs to undeleted shards; -1 in records from older software
+ * @param gatewayReadCount gateway reads served since the last heartbeat
+ * @param gatewayReadP99Us 99th percentile latency of gateway reads on the node, including queueing, in microseconds; 0 without reads
+ * @param gatewayReadBytes bytes returned to gateways since the last heartbeat
+ * @param availableBytes bytes that the node can still store, limited by its capacity and its file system; -1 if unknown
  */
 public record Heartbeat(
         NodeId node,
@@ -48,7 +43,9 @@ public record Heartbeat(
         long gatewayReadP99Us,
         long gatewayReadBytes,
         long availableBytes) {
-    /** Of a node without deleted shards that nobody reads. */
+    /**
+ * Creates a heartbeat for a node with no deleted shards and no gateway reads.
+ */
     public Heartbeat(
             NodeId node,
             NodeLocation location,
@@ -90,17 +87,23 @@ public record Heartbeat(
                 -1);
     }
 
-    /** Whether it has no space for new shards. */
+    /**
+ * Returns whether the node has no space for new shards.
+ */
     public boolean isFull() {
         return availableBytes == 0;
     }
 
-    /** Bytes that it can hold: its capacity, or less if its file system is the limit. */
+    /**
+ * Returns the node's effective capacity, which its file system may limit.
+ */
     public long usableBytes() {
         return availableBytes < 0 ? capacityBytes : usedBytes + availableBytes;
     }
 
-    /** Bytes that deletions will not free: what the node is to be judged by. */
+    /**
+ * Returns the used bytes without deleted shards. Use this to judge how full the node is.
+ */
     public long keptBytes() {
         return liveBytes < 0 ? usedBytes : liveBytes;
     }

@@ -5,22 +5,22 @@ import io.cyxcloud.events.value.NodeId;
 import java.util.List;
 
 /**
- * Commands of {@code cyx.membership-commands}: what operators order, what chunk partitions count,
- * and which nodes gateways do not reach. Times are Unix ms.
+ * Commands of {@code cyx.membership-commands}: admin commands, drain progress from chunk partitions, and unreachable-node reports from gateways. Times are Unix ms.
  */
 public sealed interface MembershipCommand {
     NodeId node();
 
-    /** An operator's: answered by an {@code OrderAnswered} of its id, and carried out once. */
+    /**
+ * A command from an operator. It is executed at most once, and its outcome is a {@link NodeEvent.OrderAnswered} with the same command id.
+ */
     sealed interface OfOperator extends MembershipCommand {
         CommandId commandId();
     }
 
     /**
-     * Have the node's shards copied elsewhere, and take it offline when nothing depends on it.
-     *
-     * @param unusedClasses storage classes that need not fit on the other nodes
-     */
+ * Copies the node's shards to other nodes, and takes it offline once no shard depends on it.
+ * @param unusedClasses storage classes that need not be placeable on the remaining nodes
+ */
     record DrainNode(CommandId commandId, NodeId node, List<String> unusedClasses, long atMs)
             implements OfOperator {
         public DrainNode {
@@ -29,12 +29,10 @@ public sealed interface MembershipCommand {
     }
 
     /**
-     * Have the shards of a node, whether it lives or not, put on another one, and forget it once
-     * nothing depends on it and it is silent.
-     *
-     * @param successor gets its shards, as far as the rules of their classes allow
-     * @param unusedClasses storage classes that need not fit on the other nodes
-     */
+ * Moves the shards of a live or failed node to a successor. The node is removed once no shard depends on it and its heartbeats have stopped.
+ * @param successor node that receives the shards, as far as placement rules allow
+ * @param unusedClasses storage classes that need not be placeable on the remaining nodes
+ */
     record ReplaceNode(
             CommandId commandId,
             NodeId node,
@@ -47,17 +45,20 @@ public sealed interface MembershipCommand {
         }
     }
 
-    /** The node is an ordinary member again: it was draining, or offline and answers. */
+    /**
+ * Returns a draining node, or an offline node that still responds, to normal service.
+ */
     record CancelDrain(CommandId commandId, NodeId node, long atMs) implements OfOperator {}
 
     /**
-     * The node may be silent, and its shards are waited for.
-     *
-     * @param forMs for so long from when the order is taken; 1 to {@link #FOR_MS_MAX}
-     */
+ * Puts a node into maintenance, during which it may be unreachable without triggering repair.
+ * @param forMs length of the maintenance from when the command is accepted; 1 ms to 7 days
+ */
     record MaintainNode(CommandId commandId, NodeId node, long forMs, long atMs)
             implements OfOperator {
-        /** A week: longer, and its shards should be elsewhere. */
+        /**
+ * One week. Drain the node for a longer outage.
+ */
         public static final long FOR_MS_MAX = 7L * 24 * 3_600_000;
 
         public MaintainNode {
@@ -68,13 +69,19 @@ public sealed interface MembershipCommand {
         }
     }
 
-    /** The node is an ordinary member again, before its maintenance would have ended. */
+    /**
+ * Ends a node's maintenance early and returns it to normal service.
+ */
     record EndMaintenance(CommandId commandId, NodeId node, long atMs) implements OfOperator {}
 
-    /** The node is offline or failed, and will not return. */
+    /**
+ * Removes an offline or failed node that will not return.
+ */
     record RemoveNode(CommandId commandId, NodeId node, long atMs) implements OfOperator {}
 
-    /** Of no node alone. */
+    /**
+ * An admin command that applies to the whole cluster.
+ */
     sealed interface OfCluster extends OfOperator {
         @Override
         default NodeId node() {
@@ -82,36 +89,36 @@ public sealed interface MembershipCommand {
         }
     }
 
-    /** Order no more shards to other nodes; what is on its way arrives. */
+    /**
+ * Stops scheduling rebalancing moves. Moves in flight still complete.
+ */
     record PauseRebalance(CommandId commandId, long atMs) implements OfCluster {}
 
-    /** Go on with it. */
+    /**
+ * Resumes scheduling rebalancing moves.
+ */
     record ResumeRebalance(CommandId commandId, long atMs) implements OfCluster {}
 
     /**
-     * Somebody who reads and writes shards does not reach a node; said once a second while it is
-     * so.
-     *
-     * @param reporter who says so, distinct among processes
-     */
+ * Reports that a shard client cannot reach a node. Sent once a second while the problem lasts.
+ * @param reporter unique name of the reporting process
+ */
     record NoteUnreached(NodeId node, String reporter, long atMs) implements MembershipCommand {}
 
     /**
-     * What a chunk partition counted in one walk over all that a draining node holds.
-     *
-     * @param partition chunk partition that says so
-     * @param epoch of the cluster map that the walk went by, at least
-     * @param shardCount shards that no node which stays holds as well
-     * @param bytes of these
-     */
+ * Reports the result of a chunk partition's scan over the shards of a draining node.
+ * @param partition the reporting chunk partition
+ * @param epoch oldest cluster map epoch that the scan may have used
+ * @param shardCount shards that have no copy on a node that stays in service
+ * @param bytes total size of those shards
+ */
     record NoteHoldings(
             NodeId node, int partition, long epoch, long shardCount, long bytes, long atMs)
             implements MembershipCommand {
         public NoteHoldings {
             if (partition < 0 || shardCount < 0 || bytes < 0) {
                 throw new IllegalArgumentException(
-                        "%d shards of %d bytes in partition %d"
-                                .formatted(shardCount, bytes, partition));
+                        "invalid drain progress: %d shards, %d bytes, partition %d".formatted(shardCount, bytes, partition));
             }
         }
     }

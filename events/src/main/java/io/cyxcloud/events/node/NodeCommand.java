@@ -4,16 +4,16 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
 import java.util.List;
 
-/** Commands of {@code cyx.node-commands}: what a node is to do. May be sent again; idempotent. */
+/**
+ * Commands of {@code cyx.node-commands}, addressed to storage nodes. They are idempotent and may be resent.
+ */
 public sealed interface NodeCommand {
     NodeId node();
 
     /**
-     * Delete shards of released chunks, or of which another node has a copy that counts, and say
-     * ShardDeleted of each, also of one that is not there.
-     *
-     * @param shards 1 to {@link #SHARDS_MAX}
-     */
+ * Deletes shards of released chunks, or retired copies. The node publishes ShardDeleted for each shard, even one that it does not have.
+ * @param shards the shards to delete, 1 to 1,000
+ */
     record DeleteShards(NodeId node, List<ShardId> shards, long atMs) implements NodeCommand {
         public static final int SHARDS_MAX = 1_000;
 

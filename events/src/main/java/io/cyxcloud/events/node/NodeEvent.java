@@ -6,11 +6,15 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeLocation;
 import org.jspecify.annotations.Nullable;
 
-/** Events of {@code cyx.node-events}: membership. Times are Unix ms. */
+/**
+ * Events of {@code cyx.node-events}: changes in cluster membership. Times are Unix ms.
+ */
 public sealed interface NodeEvent {
     NodeId node();
 
-    /** A node is seen for the first time, or comes back with another address or capacity. */
+    /**
+ * A node was seen for the first time, or returned with a different address or capacity.
+ */
     record NodeJoined(
             NodeId node,
             NodeLocation location,
@@ -19,55 +23,75 @@ public sealed interface NodeEvent {
             long atMs)
             implements NodeEvent {}
 
-    /** Silent for longer than heartbeats may be late. */
+    /**
+ * The node's heartbeats are overdue.
+ */
     record NodeSuspected(NodeId node, long silentMs, long atMs) implements NodeEvent {}
 
-    /** Silent for so long that its shards count as gone. */
+    /**
+ * The node's heartbeats have been absent for so long that its shards count as unavailable.
+ */
     record NodeFailed(NodeId node, String reason, long atMs) implements NodeEvent {}
 
     /**
-     * It answers, but its disk is not sound.
-     *
-     * @param full whether it has no space for shards
-     */
+ * The node responds, but a disk is unhealthy.
+ * @param full whether the node has no space for new shards
+ */
     record NodeDegraded(NodeId node, String reason, long atMs, boolean full) implements NodeEvent {
-        /** For a node that has space. */
+        /**
+ * Creates the event for a node that is not full.
+ */
         public NodeDegraded(NodeId node, String reason, long atMs) {
             this(node, reason, atMs, false);
         }
     }
 
-    /** Heartbeats are back, disk sound. */
+    /**
+ * The node sends heartbeats again and its disks are healthy.
+ */
     record NodeReturned(NodeId node, long atMs) implements NodeEvent {}
 
     /**
-     * An operator's order: it takes no shards, and those that it has are copied elsewhere.
-     *
-     * @param successor the node that gets them; null: placement chooses
-     */
+ * An operator started draining the node. It accepts no new shards, and its shards are copied elsewhere.
+ * @param successor node that receives the shards; null to let placement choose
+ */
     record NodeDraining(NodeId node, long atMs, @Nullable NodeId successor) implements NodeEvent {
-        /** To wherever placement puts them. */
+        /**
+ * Creates the event without a successor.
+ */
         public NodeDraining(NodeId node, long atMs) {
             this(node, atMs, null);
         }
     }
 
-    /** An operator's order: a node that was draining, or offline, is an ordinary member again. */
+    /**
+ * An operator returned a draining or offline node to normal service.
+ */
     record DrainCancelled(NodeId node, long atMs) implements NodeEvent {}
 
-    /** Drained: no shard that is needed is on this node alone. It may be powered off. */
+    /**
+ * The drain finished: no needed shard exists only on this node, so it may be powered off.
+ */
     record NodeOffline(NodeId node, long atMs) implements NodeEvent {}
 
-    /** An operator's order: it takes no shards, and its silence is expected until then. */
+    /**
+ * An operator put the node into maintenance. It accepts no new shards and may be unreachable until the maintenance ends.
+ */
     record MaintenanceBegun(NodeId node, long untilMs, long atMs) implements NodeEvent {}
 
-    /** The operator said so, or the time was up. */
+    /**
+ * The node's maintenance expired or was ended by an operator.
+ */
     record MaintenanceEnded(NodeId node, long atMs) implements NodeEvent {}
 
-    /** An operator's order: it is not a member any more, until it is heard again. */
+    /**
+ * An operator removed the node from the cluster. It rejoins if it sends another heartbeat.
+ */
     record NodeRemoved(NodeId node, long atMs) implements NodeEvent {}
 
-    /** Of no node alone. */
+    /**
+ * An event that applies to the whole cluster.
+ */
     sealed interface OfCluster extends NodeEvent {
         @Override
         default NodeId node() {
@@ -75,17 +99,20 @@ public sealed interface NodeEvent {
         }
     }
 
-    /** An operator's order: no more shards are ordered to other nodes. */
+    /**
+ * An operator paused rebalancing, so no new moves are scheduled.
+ */
     record RebalancePaused(long atMs) implements OfCluster {}
 
-    /** An operator's order: they are again. */
+    /**
+ * An operator resumed rebalancing.
+ */
     record RebalanceResumed(long atMs) implements OfCluster {}
 
     /**
-     * What became of an operator's order. Changes nothing by itself.
-     *
-     * @param refusal why it is not carried out, for people; empty when it is
-     */
+ * The outcome of an admin command. This event itself does not change the cluster map.
+ * @param refusal human-readable reason for rejecting the command; empty if it was executed
+ */
     record OrderAnswered(NodeId node, CommandId commandId, String refusal, long atMs)
             implements NodeEvent {}
 }

@@ -3,7 +3,9 @@ package io.cyxcloud.events.notification;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** S3's names of what happens to objects, and of groups of them. */
+/**
+ * S3 event notification types, including the wildcard groups.
+ */
 public enum EventType {
     OBJECT_CREATED("ObjectCreated:*"),
     OBJECT_CREATED_PUT("ObjectCreated:Put"),
@@ -27,17 +29,23 @@ public enum EventType {
         this.text = text;
     }
 
-    /** As a notification names it. */
+    /**
+ * Returns the name used in notifications.
+ */
     public String text() {
         return text;
     }
 
-    /** Finds what {@link #text} names. */
+    /**
+ * Returns the type whose {@link #text} is the given name.
+ */
     public static Optional<EventType> of(String text) {
         return Stream.of(values()).filter(type -> type.text.equals(text)).findFirst();
     }
 
-    /** Whether whoever wants this wants the other, too. */
+    /**
+ * Returns whether this type is {@code other} or a wildcard that includes it.
+ */
     public boolean covers(EventType other) {
         return this == other
                 || (text.endsWith("*")

@@ -4,13 +4,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is told of what.
- *
- * @param id distinct among the bucket's rules
- * @param arn of the target, as the client wrote it; its last part is the target's name
- * @param events at least one
- * @param prefix that keys begin with; null for any
- * @param suffix that keys end with; null for any
+ * Routes matching object events to a notification target.
+ * @param id rule id, unique within the bucket
+ * @param arn target ARN as submitted; its last part is the target name
+ * @param events event types to match; at least one
+ * @param prefix required key prefix; null for any
+ * @param suffix required key suffix; null for any
  */
 public record NotificationRule(
         String id,
@@ -22,7 +21,9 @@ public record NotificationRule(
         events = List.copyOf(events);
     }
 
-    /** As the operator names it. */
+    /**
+ * Returns the target name, as configured by the operator.
+ */
     public String target() {
         return arn.substring(arn.lastIndexOf(':') + 1);
     }
@@ -33,7 +34,9 @@ public record NotificationRule(
                 && (suffix == null || key.endsWith(suffix));
     }
 
-    /** Whether both may cover the same event of the same key. */
+    /**
+ * Returns whether both rules can match the same event for the same key.
+ */
     public boolean overlaps(NotificationRule other) {
         return events.stream()
                         .anyMatch(mine ->

@@ -3,18 +3,17 @@ package io.cyxcloud.events.notification;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thing that one target is to be told.
- *
- * @param target as the operator names it
- * @param rule id of the bucket's rule that wants it
- * @param event never a group
- * @param bucket its name
- * @param owner the id of the bucket's owner
- * @param version null in a bucket that was never versioned
- * @param sizeBytes null when nothing was written
- * @param etag without quotes; null when nothing was written
- * @param sequencer of two events of a key, the later one has the higher
- * @param atMs in the log's time, Unix ms
+ * One S3 event notification for one target.
+ * @param target target name, as configured by the operator
+ * @param rule id of the notification rule that matched
+ * @param event event type; never a wildcard
+ * @param bucket bucket name
+ * @param owner owner id of the bucket
+ * @param version S3 version id; null if the bucket was never versioned
+ * @param sizeBytes object size in bytes; null if nothing was written
+ * @param etag ETag without quotes; null if nothing was written
+ * @param sequencer orders the events of a key; a later event has a higher value
+ * @param atMs log time of the event, Unix ms
  */
 public record ObjectNotification(
         String target,

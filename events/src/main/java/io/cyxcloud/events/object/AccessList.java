@@ -3,10 +3,9 @@ package io.cyxcloud.events.object;
 import java.util.List;
 
 /**
- * Whom a version or an upload belongs to, and who else may use it.
- *
- * @param owner the id of the owner that wrote it, or was given it
- * @param grants what it gives to whom, its owner included; at most {@link #GRANTS_MAX}
+ * The ACL of an object version or a multipart upload.
+ * @param owner owner id of the writer, or of the account that was given ownership
+ * @param grants the grants, including the owner's own; at most 100
  */
 public record AccessList(String owner, List<Grant> grants) {
     /** S3's limit. */
@@ -21,7 +20,9 @@ public record AccessList(String owner, List<Grant> grants) {
         }
     }
 
-    /** Of something that its owner alone may use. */
+    /**
+ * Returns a private ACL, which grants full control to the owner only.
+ */
     public static AccessList ofOwner(String owner) {
         return new AccessList(owner, List.of(new Grant(owner, Permission.FULL_CONTROL)));
     }

@@ -1,9 +1,15 @@
 package io.cyxcloud.events.object;
 
-/** What the checksum of an object made of parts is of. */
+/**
+ * How the checksum of a multipart object is computed.
+ */
 public enum ChecksumType {
-    /** The object's bytes, as if it had been sent at once. */
+    /**
+ * Over the object's bytes, as for a single PUT.
+ */
     FULL_OBJECT,
-    /** The parts' checksums, one after the other. */
+    /**
+ * Over the concatenated part checksums.
+ */
     COMPOSITE
 }

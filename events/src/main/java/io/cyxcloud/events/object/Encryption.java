@@ -3,24 +3,21 @@ package io.cyxcloud.events.object;
 import io.cyxcloud.events.value.Bytes;
 
 /**
- * Which key wraps the data keys of a version, where its writer asked for another than the cluster's
- * own.
+ * Identifies the key that wraps a version's data keys, if the writer did not use the cluster's default key.
  */
 public sealed interface Encryption {
     /**
-     * The client's, which is kept nowhere (SSE-C).
-     *
-     * @param salt random
-     * @param check what the key and the salt give: who brings another key is told so
-     */
+ * SSE-C: data keys are wrapped by a customer-provided key, which is never stored.
+ * @param salt 16 random bytes
+ * @param check 16 bytes of HKDF-SHA256 over the key and the salt, used to detect a wrong key
+ */
     record ByClientKey(Bytes salt, Bytes check) implements Encryption {}
 
     /**
-     * One of the key provider's (SSE-KMS).
-     *
-     * @param name of the key
-     * @param context what the client binds the data to, Base64 as it was sent; empty for nothing
-     * @param bucketKey whether S3's bucket key was asked for, which is only told again
-     */
+ * SSE-KMS: data keys are wrapped by a named key of the key provider.
+ * @param name key name
+ * @param context encryption context in Base64, as sent by the client; empty for none
+ * @param bucketKey whether an S3 bucket key was requested; only echoed to clients
+ */
     record ByNamedKey(String name, String context, boolean bucketKey) implements Encryption {}
 }

@@ -1,33 +1,41 @@
 package io.cyxcloud.events.object;
 
 /**
- * What an access list gives to somebody.
- *
- * @param grantee the id of an owner, or one of the groups {@link #EVERYBODY}, {@link #USERS} and
- *     {@link #LOG_DELIVERY}
+ * One entry of an ACL.
+ * @param grantee an owner id, or one of the groups AllUsers, AuthenticatedUsers and LogDelivery
  */
 public record Grant(String grantee, Permission permission) {
-    /** Requests without a signature, too. An owner's id is never this. */
+    /**
+ * The group of all requesters, including anonymous ones. No owner id has this value.
+ */
     public static final String EVERYBODY = "AllUsers";
 
-    /** Whoever signs a request. */
+    /**
+ * The group of all requesters with a valid signature.
+ */
     public static final String USERS = "AuthenticatedUsers";
 
-    /** Amazon's own, who writes logs of buckets there; here nobody needs to be in it. */
+    /**
+ * Amazon's log delivery group. CyxCloud does not need it to deliver bucket logs.
+ */
     public static final String LOG_DELIVERY = "LogDelivery";
 
     public Grant {
         if (grantee.isEmpty()) {
-            throw new IllegalArgumentException("a grant to nobody");
+            throw new IllegalArgumentException("grantee must not be empty");
         }
     }
 
-    /** Whether it is to a group. */
+    /**
+ * Returns whether the grantee is a predefined group.
+ */
     public boolean isToGroup() {
         return isPublic() || grantee.equals(LOG_DELIVERY);
     }
 
-    /** Whether it is to more people than are named. */
+    /**
+ * Returns whether the grantee is all users or all authenticated users.
+ */
     public boolean isPublic() {
         return grantee.equals(EVERYBODY) || grantee.equals(USERS);
     }

@@ -1,9 +1,15 @@
 package io.cyxcloud.events.object;
 
-/** How strictly a retention is kept. */
+/**
+ * S3 object lock retention modes.
+ */
 public enum LockMode {
-    /** Who may bypass it can delete the version all the same, or shorten the retention. */
+    /**
+ * A requester with bypass permission can delete the version or shorten the retention.
+ */
     GOVERNANCE,
-    /** Nobody can, until it is over. */
+    /**
+ * No requester can delete the version or shorten the retention before it expires.
+ */
     COMPLIANCE
 }

@@ -5,15 +5,23 @@ import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.WrappedKey;
 import java.util.List;
 
-/** Where the bytes of an object or a part are. */
+/**
+ * The content of an object or a part, or a reference to it.
+ */
 public sealed interface ObjectBody {
-    /** Plaintext bytes. */
+    /**
+ * Returns the plaintext length.
+ */
     long lengthBytes();
 
-    /** Sealed bytes that travel in the log itself: small objects. */
+    /**
+ * The encrypted content of a small object, stored in the log itself.
+ */
     record Inline(WrappedKey key, Bytes sealed, long lengthBytes) implements ObjectBody {}
 
-    /** Streams on storage nodes, in order; one for a simple PUT, one a part for multipart. */
+    /**
+ * Content stored as streams on storage nodes: one stream for a simple PUT, or one per part for a multipart upload.
+ */
     record Streamed(List<StreamManifest> streams) implements ObjectBody {
         public Streamed {
             streams = List.copyOf(streams);

@@ -14,8 +14,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands of {@code cyx.object-commands}. One for a key goes to that key's partition; one for a
- * bucket (its seal, its rules) goes to every partition. Times are Unix ms taken by the sender.
+ * Commands of {@code cyx.object-commands}. A command for a key goes to that key's partition. A command for a bucket, such as fencing or a rules change, goes to every partition. Times are Unix ms from the sender's clock.
  */
 public sealed interface ObjectCommand {
     CommandId commandId();
@@ -31,11 +30,9 @@ public sealed interface ObjectCommand {
     }
 
     /**
-     * Writes a version.
-     *
-     * @param restoredMs the log's time whose version's bytes it refers to, Unix ms; 0 for bytes of
-     *     its own
-     */
+ * Writes an object version.
+ * @param restoredMs for a point-in-time restore, the log time of the version whose data is reused, Unix ms; 0 for new data
+ */
     record CommitObject(
             CommandId commandId,
             BucketId bucket,
@@ -45,7 +42,9 @@ public sealed interface ObjectCommand {
             WriteMethod method,
             long restoredMs)
             implements ForKey {
-        /** With bytes of its own. */
+        /**
+ * Creates a commit of new data.
+ */
         public CommitObject(
                 CommandId commandId,
                 BucketId bucket,
@@ -56,7 +55,9 @@ public sealed interface ObjectCommand {
             this(commandId, bucket, key, version, condition, method, 0);
         }
 
-        /** Of a PutObject, and of what is none of S3's operations. */
+        /**
+ * Creates a commit for PutObject, or for a write that is not an S3 operation.
+ */
         public CommitObject(
                 CommandId commandId,
                 BucketId bucket,
@@ -69,17 +70,17 @@ public sealed interface ObjectCommand {
 
     /** Commands about one version of a key. */
     sealed interface ForVersion extends ForKey {
-        /** Which; null for the current one. */
+        /**
+ * Returns the target version; null for the current version.
+ */
         @Nullable VersionName version();
     }
 
     /**
-     * Deletes. Without a version, in a versioned bucket, it makes a delete marker, whose id is the
-     * command's.
-     *
-     * @param condition on the version named, or on the current one
-     * @param bypassGovernance whether a governance retention is to be passed over
-     */
+ * Deletes an object or a version. In a versioned bucket, a delete without a version creates a delete marker whose id is the command id.
+ * @param condition precondition on the specified version, or on the current one
+ * @param bypassGovernance whether to bypass a governance-mode retention
+ */
     record DeleteObject(
             CommandId commandId,
             BucketId bucket,
@@ -89,7 +90,9 @@ public sealed interface ObjectCommand {
             @Nullable VersionName version,
             boolean bypassGovernance)
             implements ForVersion {
-        /** Of no particular version. */
+        /**
+ * Creates a delete that specifies no version.
+ */
         public DeleteObject(
                 CommandId commandId,
                 BucketId bucket,
@@ -101,12 +104,11 @@ public sealed interface ObjectCommand {
     }
 
     /**
-     * Drops data keys, from what is and from what was: nobody reads the bytes again, as of no time.
-     *
-     * @param version which one, there or deleted; null for all that was ever written under the key
-     * @param by who wants it, as the log is to say
-     * @param bypassGovernance whether a governance retention is to be passed over
-     */
+ * Erases data keys from both current state and history, so that not even a point-in-time read can return the data.
+ * @param version the version to erase, existing or deleted; null for every version ever written under the key
+ * @param by the requester, for auditing
+ * @param bypassGovernance whether to bypass a governance-mode retention
+ */
     record EraseObject(
             CommandId commandId,
             BucketId bucket,
@@ -117,10 +119,9 @@ public sealed interface ObjectCommand {
             implements ForVersion {}
 
     /**
-     * Gives a version these tags instead of those that it has.
-     *
-     * @param tags at most 10, by key; none to remove them
-     */
+ * Replaces the tags of a version.
+ * @param tags the new tags, at most 10; empty to remove all tags
+ */
     record TagObject(
             CommandId commandId,
             BucketId bucket,
@@ -137,11 +138,10 @@ public sealed interface ObjectCommand {
     }
 
     /**
-     * Gives a version a retention.
-     *
-     * @param retention null to take it off
-     * @param bypassGovernance whether a governance retention may be shortened
-     */
+ * Sets or removes the retention of a version.
+ * @param retention the new retention; null to remove it
+ * @param bypassGovernance whether a governance-mode retention may be shortened
+ */
     record RetainObject(
             CommandId commandId,
             BucketId bucket,
@@ -152,7 +152,9 @@ public sealed interface ObjectCommand {
             long atMs)
             implements ForVersion {}
 
-    /** Puts a legal hold on a version or takes it off. */
+    /**
+ * Sets or removes the legal hold on a version.
+ */
     record HoldObject(
             CommandId commandId,
             BucketId bucket,
@@ -163,12 +165,10 @@ public sealed interface ObjectCommand {
             implements ForVersion {}
 
     /**
-     * Gives a version this access list instead of the one that it has.
-     *
-     * @param only the version must be this one: whoever may do it with one may not with another
-     *     that has been written since
-     * @param acl null for the bucket owner alone
-     */
+ * Replaces the ACL of a version.
+ * @param only id that the version must have, because the authorization does not extend to a version written later
+ * @param acl the new ACL; null for access by the bucket owner only
+ */
     record SetObjectAcl(
             CommandId commandId,
             BucketId bucket,
@@ -193,11 +193,9 @@ public sealed interface ObjectCommand {
             implements ForKey {}
 
     /**
-     * Makes the parts an object.
-     *
-     * @param checksum the object's checksum in Base64 as the client expects it; null when it does
-     *     not say
-     */
+ * Completes a multipart upload by assembling its parts into an object.
+ * @param checksum object checksum that the client expects, in Base64; null if unspecified
+ */
     record CompleteUpload(
             CommandId commandId,
             BucketId bucket,
@@ -218,28 +216,29 @@ public sealed interface ObjectCommand {
             implements ForKey {}
 
     /**
-     * Applies the bucket's lifecycle to a version: it goes if the rules of this partition say so at
-     * the log's time. Whoever sends it need not be right.
-     *
-     * @param version one that is not current any more; null for the current one
-     */
+ * Expires a version if the partition's lifecycle rules make it due at the current log time. The partition checks this itself, so the sender may be wrong.
+ * @param version a noncurrent version; null for the current version
+ */
     record ExpireVersion(
             CommandId commandId, BucketId bucket, String key, @Nullable VersionName version)
             implements ForVersion {}
 
-    /** The same for an upload, which is aborted. */
+    /**
+ * Aborts a multipart upload if the partition's lifecycle rules make it due at the current log time.
+ */
     record ExpireUpload(CommandId commandId, BucketId bucket, String key, UploadId upload)
             implements ForKey {}
 
-    /** Refuse new objects of the bucket in this partition, and say whether it is empty there. */
+    /**
+ * Fences the bucket in this partition, so that new writes are rejected. The reply reports whether the bucket is empty there.
+ */
     record SealBucket(CommandId commandId, BucketId bucket, DeletionId deletion)
             implements ForBucket {}
 
     /**
-     * Tells this partition the bucket's rules; of several, those of the highest revision hold.
-     *
-     * @param lifecycle by which its objects go by themselves; null for none
-     */
+ * Delivers a bucket's rules to this partition. The highest revision wins.
+ * @param lifecycle lifecycle configuration; null for none
+ */
     record ApplyBucketRules(
             CommandId commandId,
             BucketId bucket,
@@ -247,24 +246,25 @@ public sealed interface ObjectCommand {
             @Nullable Lifecycle lifecycle,
             @Nullable BucketNotifications notifications)
             implements ForBucket {
-        /** Without a lifecycle and notifications. */
+        /**
+ * Creates the command without lifecycle or notification configuration.
+ */
         public ApplyBucketRules(CommandId commandId, BucketId bucket, BucketRules rules) {
             this(commandId, bucket, rules, null, null);
         }
     }
 
-    /** Undo the seal of exactly this deletion. */
+    /**
+ * Removes the fence if this deletion attempt set it.
+ */
     record UnsealBucket(CommandId commandId, BucketId bucket, DeletionId deletion)
             implements ForBucket {}
 
     /**
-     * Discards the partition's history except for its most recent part, so that the shards of
-     * objects deleted or overwritten before that are deleted at once. Existing versions are not
-     * affected, and history accumulates again afterwards.
-     *
-     * @param keepMs history to keep, in ms before the log time of this command; not negative
-     * @param by who requested it, for audits
-     */
+ * Discards all but the most recent history of the partition, so that the shards of objects deleted or overwritten earlier are deleted immediately. Existing versions are not affected, and history accumulates again afterwards.
+ * @param keepMs history to keep, in ms before the log time of this command; not negative
+ * @param by the requester, for auditing
+ */
     record TrimHistory(CommandId commandId, long keepMs, String by) implements ObjectCommand {
         public TrimHistory {
             if (keepMs < 0) {
@@ -273,15 +273,14 @@ public sealed interface ObjectCommand {
         }
     }
 
-    /** Nothing but the time at which the log took it: for a partition that nobody writes to. */
+    /**
+ * Advances the log time of an idle partition through its broker timestamp. Has no other effect.
+ */
     record NoteTime(CommandId commandId) implements ObjectCommand {}
 
     /**
-     * Confirms that the brokers' clock is right although it is far from log time, which then jumps
-     * to it. It has no effect unless the broker's timestamp on this command agrees with {@code
-     * timeMs}.
-     *
-     * @param timeMs the sender's clock, Unix ms
-     */
+ * Confirms that the brokers' clock is correct although it is far from log time, which then jumps to it. Has no effect unless the broker's timestamp on this command agrees with {@code timeMs}.
+ * @param timeMs the sender's clock, Unix ms
+ */
     record ConfirmTime(CommandId commandId, long timeMs) implements ObjectCommand {}
 }

@@ -12,19 +12,18 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Events of {@code cyx.object-events}: what the fold of one object partition is made of. */
+/**
+ * Events of {@code cyx.object-events}. The state of an object partition is the fold of these events.
+ */
 public sealed interface ObjectEvent {
     BucketId bucket();
 
     /**
-     * The version is current. As the null version it takes the place of the one there was, which is
-     * gone for good; any other current version stays, behind it.
-     *
-     * @param fromUpload the multipart upload that it was made by, if any
-     * @param sequence orders the versions of a key: a higher one is newer; 0 in a bucket that was
-     *     never versioned
-     * @param nullVersion whether it is the null version of S3
-     */
+ * A new version became current. A null version permanently replaces the key's previous null version. Any other current version becomes noncurrent.
+ * @param fromUpload the multipart upload that created the version; null if none
+ * @param sequence orders the versions of a key, higher is newer; 0 if the bucket was never versioned
+ * @param nullVersion whether this is S3's null version
+ */
     record ObjectCommitted(
             CommandId commandId,
             BucketId bucket,
@@ -34,7 +33,9 @@ public sealed interface ObjectEvent {
             long sequence,
             boolean nullVersion)
             implements ObjectEvent {
-        /** In a bucket that was never versioned. */
+        /**
+ * Creates the event for a bucket that was never versioned.
+ */
         public ObjectCommitted(
                 CommandId commandId,
                 BucketId bucket,
@@ -45,7 +46,9 @@ public sealed interface ObjectEvent {
         }
     }
 
-    /** A delete marker is the current version; as the null version it replaces as a commit does. */
+    /**
+ * A delete marker became the current version. As a null version, it permanently replaces the key's previous null version.
+ */
     record DeleteMarkerCreated(
             CommandId commandId,
             BucketId bucket,
@@ -57,24 +60,23 @@ public sealed interface ObjectEvent {
             implements ObjectEvent {}
 
     /**
-     * The version, an object or a delete marker, is gone for good; the newest that is left is
-     * current.
-     */
+ * An object version or a delete marker was permanently deleted. The newest remaining version is current.
+ */
     record ObjectDeleted(BucketId bucket, String key, VersionId version, long atMs, long sequence)
             implements ObjectEvent {
-        /** In a bucket that was never versioned. */
+        /**
+ * Creates the event for a bucket that was never versioned.
+ */
         public ObjectDeleted(BucketId bucket, String key, VersionId version, long atMs) {
             this(bucket, key, version, atMs, 0);
         }
     }
 
     /**
-     * The data keys of these versions are nowhere in the metadata any more, that of the past
-     * included. Those that were still there are deleted by events of their own.
-     *
-     * @param by who wanted it
-     * @param atMs when the log took the command, Unix ms
-     */
+ * The data keys of these versions were erased from all metadata, including history. Versions that still existed are deleted by separate events.
+ * @param by the requester, for auditing
+ * @param atMs log time of the command, Unix ms
+ */
     record ObjectErased(BucketId bucket, String key, List<VersionId> versions, String by, long atMs)
             implements ObjectEvent {
         public ObjectErased {
@@ -113,7 +115,10 @@ public sealed interface ObjectEvent {
             long atMs)
             implements ObjectEvent {}
 
-    /** Null is the bucket owner alone. */
+    /**
+ * The ACL of a version was replaced.
+ * @param acl the new ACL; null for access by the bucket owner only
+ */
     record ObjectAclSet(
             BucketId bucket,
             String key,
@@ -135,7 +140,9 @@ public sealed interface ObjectEvent {
     record PartCommitted(BucketId bucket, String key, UploadId upload, UploadPart part)
             implements ObjectEvent {}
 
-    /** The upload is over and its parts are the object's, in the version named. */
+    /**
+ * A multipart upload completed, and its parts now belong to the given version.
+ */
     record UploadCompleted(
             BucketId bucket, String key, UploadId upload, VersionId version, long atMs)
             implements ObjectEvent {}
@@ -149,18 +156,19 @@ public sealed interface ObjectEvent {
     record BucketUnsealed(BucketId bucket, DeletionId deletion) implements ObjectEvent {}
 
     /**
-     * From here on the bucket has these rules in this partition.
-     *
-     * @param lifecycle by which its objects go by themselves; null for none
-     * @param notifications whom it tells of its objects; null for nobody
-     */
+ * This partition applied new rules for the bucket.
+ * @param lifecycle lifecycle configuration; null for none
+ * @param notifications notification configuration; null for none
+ */
     record BucketRulesApplied(
             BucketId bucket,
             BucketRules rules,
             @Nullable Lifecycle lifecycle,
             @Nullable BucketNotifications notifications)
             implements ObjectEvent {
-        /** Without a lifecycle and notifications. */
+        /**
+ * Creates the event without lifecycle or notification configuration.
+ */
         public BucketRulesApplied(BucketId bucket, BucketRules rules) {
             this(bucket, rules, null, null);
         }

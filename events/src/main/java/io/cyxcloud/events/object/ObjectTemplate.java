@@ -4,14 +4,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What CreateMultipartUpload fixes for the object that CompleteMultipartUpload makes.
- *
- * @param checksum the checksum that the object will have; null for none
- * @param tags at most 10, by key
- * @param retention until when the version may not be deleted; null for the bucket's default
- * @param legalHold whether the version may not be deleted until the hold is taken off
- * @param acl whose it is and who else may use it; null when it is the bucket owner's alone
- * @param encryption which key wraps the data keys; null for the cluster's own
+ * The attributes that CreateMultipartUpload sets for the object that CompleteMultipartUpload creates.
+ * @param checksum checksum algorithm and type of the object; null for none
+ * @param tags object tags, at most 10
+ * @param retention object lock retention; null for the bucket's default
+ * @param legalHold whether a legal hold prevents deletion
+ * @param acl owner and grants; null for access by the bucket owner only
+ * @param encryption the key that wraps the data keys; null for the cluster's default key
  */
 public record ObjectTemplate(
         String storageClass,
@@ -29,7 +28,9 @@ public record ObjectTemplate(
         tags = Map.copyOf(tags);
     }
 
-    /** A template without tags, retention, legal hold, access list and a key of its own. */
+    /**
+ * Creates a template without tags, retention, legal hold, ACL or custom encryption.
+ */
     public ObjectTemplate(
             String storageClass,
             Map<String, String> headers,

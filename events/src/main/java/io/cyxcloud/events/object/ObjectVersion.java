@@ -7,21 +7,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One version of an object as a commit writes it.
- *
- * @param etag without quotes: MD5 in hex, or MD5-of-MD5s in hex, "-" and the part count
- * @param modifiedMs Unix time in ms, at the gateway that took the command
- * @param headers what S3 gives back as it was sent: content-type, cache-control and so on, by
- *     lower-case name
- * @param userMetadata by lower-case name without {@code x-amz-meta-}
- * @param checksums S3 checksums in Base64 by algorithm (CRC32, CRC32C, CRC64NVME, SHA1, SHA256)
- * @param tags at most 10, by key
- * @param retention until when the version may not be deleted; null for no retention
- * @param legalHold whether the version may not be deleted until the hold is taken off
- * @param acl whose it is and who else may use it; null when it is the bucket owner's alone
- * @param encryption which key wraps the data keys; null for the cluster's own
- * @param partChecksums of an object that was made of parts: their checksums of the algorithm in
- *     {@code checksums}, one after the other; empty where they are not known
+ * One version of an object, as written by a commit.
+ * @param etag ETag without quotes: the MD5 in hex, or for a multipart object the MD5 of the part MD5s, a hyphen and the part count
+ * @param modifiedMs modification time from the gateway's clock, Unix ms
+ * @param headers stored HTTP headers such as content-type and cache-control, by lower-case name
+ * @param userMetadata user metadata by lower-case name, without the {@code x-amz-meta-} prefix
+ * @param checksums S3 checksums in Base64, by algorithm (CRC32, CRC32C, CRC64NVME, SHA1, SHA256)
+ * @param tags object tags, at most 10
+ * @param retention object lock retention; null for none
+ * @param legalHold whether a legal hold prevents deletion
+ * @param acl owner and grants; null for access by the bucket owner only
+ * @param encryption the key that wraps the data keys; null for the cluster's default key
+ * @param partChecksums concatenated part checksums of a multipart object, using the algorithm in {@code checksums}; empty if unknown
  */
 public record ObjectVersion(
         VersionId id,
@@ -50,7 +47,9 @@ public record ObjectVersion(
         }
     }
 
-    /** A version without tags, retention, legal hold, access list and a key of its own. */
+    /**
+ * Creates a version without tags, retention, legal hold, ACL or custom encryption.
+ */
     public ObjectVersion(
             VersionId id,
             long sizeBytes,
@@ -79,7 +78,9 @@ public record ObjectVersion(
                 Bytes.EMPTY);
     }
 
-    /** The checksum of a part in Base64, by its place; null where it is not known. */
+    /**
+ * Returns the Base64 checksum of the part at a zero-based index, or null if it is unknown.
+ */
     public @Nullable String partChecksum(int index) {
         if (partChecksums.size() == 0 || !(body instanceof ObjectBody.Streamed streamed)) {
             return null;

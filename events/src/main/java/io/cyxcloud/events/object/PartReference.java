@@ -1,4 +1,6 @@
 package io.cyxcloud.events.object;
 
-/** A part as CompleteMultipartUpload names it; {@code etag} without quotes. */
+/**
+ * A part as listed in a CompleteMultipartUpload request. The ETag has no quotes.
+ */
 public record PartReference(int number, String etag) {}

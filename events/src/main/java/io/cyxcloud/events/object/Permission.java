@@ -1,6 +1,8 @@
 package io.cyxcloud.events.object;
 
-/** What a grant allows: S3's words. */
+/**
+ * S3 ACL permissions.
+ */
 public enum Permission {
     READ,
     WRITE,
@@ -8,7 +10,9 @@ public enum Permission {
     WRITE_ACP,
     FULL_CONTROL;
 
-    /** Whether it allows what the other does. */
+    /**
+ * Returns whether this permission includes {@code other}.
+ */
     public boolean covers(Permission other) {
         return this == FULL_CONTROL || this == other;
     }

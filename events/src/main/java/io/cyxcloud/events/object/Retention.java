@@ -1,4 +1,7 @@
 package io.cyxcloud.events.object;
 
-/** A version that may not be deleted before {@code untilMs}, Unix time in ms. */
+/**
+ * An object lock retention.
+ * @param untilMs time before which the version cannot be deleted, Unix ms
+ */
 public record Retention(LockMode mode, long untilMs) {}

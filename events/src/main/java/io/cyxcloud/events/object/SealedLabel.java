@@ -4,9 +4,8 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.WrappedKey;
 
 /**
- * A {@link StreamLabel} as it is in chunks: AES-256-GCM under a data key of its own.
- *
- * @param key that data key, wrapped by the cluster's own key whichever the stream has
- * @param sealed the label and a 16-byte tag; its associated data names the stream
+ * A {@link StreamLabel} as stored in chunks, encrypted with AES-256-GCM under its own data key.
+ * @param key the label's data key, always wrapped by the cluster's default key
+ * @param sealed the encrypted label and a 16-byte tag; the associated data identifies the stream
  */
 public record SealedLabel(WrappedKey key, Bytes sealed) {}

@@ -6,13 +6,11 @@ import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.WrappedKey;
 
 /**
- * What each chunk of a stream says of it: enough, with the end of its last chunk, to make it an
- * object again when metadata is lost.
- *
- * @param key the stream's data key, wrapped
- * @param chunkSizeBytes see {@link StreamManifest}
- * @param chunkSizeBytesMax see {@link StreamManifest}
- * @param atMs when its writer began it, Unix ms
+ * The description of a stream that is embedded in each of its chunks. Together with the length of the last chunk, it is enough to recover the object after metadata is lost.
+ * @param key the stream's wrapped data key
+ * @param chunkSizeBytes plaintext size of the first chunks, as in {@link StreamManifest}
+ * @param chunkSizeBytesMax largest chunk size, as in {@link StreamManifest}
+ * @param atMs time at which the writer started the stream, Unix ms
  */
 public record StreamLabel(
         StreamOrigin origin,
@@ -22,12 +20,11 @@ public record StreamLabel(
         int chunkSizeBytesMax,
         long atMs) {
     /**
-     * The manifest that a commit had.
-     *
-     * @param lastChunk index of the stream's last chunk
-     * @param lastChunkBytes plaintext of it
-     * @throws IllegalArgumentException when a stream that was cut so cannot end so
-     */
+ * Reconstructs the manifest that was committed for the stream.
+ * @param lastChunk index of the stream's last chunk
+ * @param lastChunkBytes plaintext size of that chunk
+ * @throws IllegalArgumentException if the last chunk is inconsistent with the label's chunk sizes
+ */
     public StreamManifest manifest(StreamId stream, int lastChunk, int lastChunkBytes) {
         long before = new ChunkSizes(chunkSizeBytes, chunkSizeBytesMax).startBytes(lastChunk);
         return new StreamManifest(

@@ -5,12 +5,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a stream was written for, as far as that was known before its first byte.
- *
- * @param bucket its name
- * @param upload the multipart upload that it is a part of; null for a whole object
- * @param partNumber 0 for a whole object
- * @param encryption which key wraps the data key; null for the cluster's own
+ * The object or part that a stream was written for, as known before its first byte.
+ * @param bucket bucket name
+ * @param upload the multipart upload that the part belongs to; null for a simple object
+ * @param partNumber part number; 0 for a simple object
+ * @param encryption the key that wraps the data key; null for the cluster's default key
  */
 public record StreamOrigin(
         String bucket,
@@ -26,11 +25,13 @@ public record StreamOrigin(
         userMetadata = Map.copyOf(userMetadata);
         tags = Map.copyOf(tags);
         if ((upload == null) != (partNumber == 0)) {
-            throw new IllegalArgumentException("part " + partNumber + " of upload " + upload);
+            throw new IllegalArgumentException("part number " + partNumber + " is invalid for upload " + upload);
         }
     }
 
-    /** Of a part: what it does not say itself its upload has said. */
+    /**
+ * Returns the origin of a part, which inherits its attributes from the upload's template.
+ */
     public static StreamOrigin ofPart(
             String bucket, String key, UploadId upload, int partNumber, ObjectTemplate template) {
         return new StreamOrigin(

@@ -3,8 +3,7 @@ package io.cyxcloud.events.object;
 import java.util.Set;
 
 /**
- * The checksum that an upload's parts have, and its object will have.
- *
+ * The checksum algorithm and type of a multipart upload's parts and of the resulting object.
  * @param algorithm CRC32, CRC32C, CRC64NVME, SHA1 or SHA256
  */
 public record UploadChecksum(String algorithm, ChecksumType type) {
@@ -13,11 +12,13 @@ public record UploadChecksum(String algorithm, ChecksumType type) {
 
     public UploadChecksum {
         if (!isPossible(algorithm, type)) {
-            throw new IllegalArgumentException(algorithm + " of type " + type);
+            throw new IllegalArgumentException(algorithm + " does not support checksum type " + type);
         }
     }
 
-    /** Whether S3 knows the combination: hashes cannot be combined, CRC64NVME always is. */
+    /**
+ * Returns whether S3 supports the combination. SHA checksums are always composite, and CRC64NVME is always full-object.
+ */
     public static boolean isPossible(String algorithm, ChecksumType type) {
         return switch (type) {
             case FULL_OBJECT -> FULL.contains(algorithm);
@@ -25,7 +26,9 @@ public record UploadChecksum(String algorithm, ChecksumType type) {
         };
     }
 
-    /** Whether what a client expects is what was computed, with the count of parts or without. */
+    /**
+ * Returns whether the client's checksum matches the computed one. The client may omit the part count.
+ */
     public boolean matches(String computed, String expected) {
         return computed.equals(expected)
                 || (type == ChecksumType.COMPOSITE

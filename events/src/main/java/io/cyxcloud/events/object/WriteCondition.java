@@ -2,16 +2,19 @@ package io.cyxcloud.events.object;
 
 import org.jspecify.annotations.Nullable;
 
-/** What must hold of the current version for a write to happen. */
+/**
+ * A precondition on the current version that a write must satisfy.
+ */
 public sealed interface WriteCondition {
-    /** No condition. */
+    /**
+ * An unconditional write.
+ */
     record Always() implements WriteCondition {}
 
     /**
-     * {@code If-None-Match}: there is no current version, or none like that.
-     *
-     * @param etag the one that the current version may not have, without quotes; null for any
-     */
+ * {@code If-None-Match}: the key has no current version, or none with the given ETag.
+ * @param etag ETag that the current version must not have, without quotes; null to require that there is no current version
+ */
     record IfAbsent(@Nullable String etag) implements WriteCondition {
         /** {@code If-None-Match: *}. */
         public IfAbsent() {
@@ -20,9 +23,8 @@ public sealed interface WriteCondition {
     }
 
     /**
-     * {@code If-Match}: the current version has this ETag.
-     *
-     * @param etag without quotes; {@code *} for any
-     */
+ * {@code If-Match}: the current version has the given ETag.
+ * @param etag ETag without quotes; {@code *} matches any
+ */
     record IfEtag(String etag) implements WriteCondition {}
 }

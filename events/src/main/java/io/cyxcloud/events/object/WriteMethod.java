@@ -1,6 +1,8 @@
 package io.cyxcloud.events.object;
 
-/** By which operation of S3 an object was written as a whole. */
+/**
+ * The S3 operation that wrote an object in a single request.
+ */
 public enum WriteMethod {
     PUT,
     POST,

@@ -12,7 +12,7 @@ public sealed interface QuarantineEvent {
             implements QuarantineEvent {
         public RecordsQuarantined {
             if (firstOffset < 0 || lastOffset < firstOffset) {
-                throw new IllegalArgumentException("offsets " + firstOffset + " to " + lastOffset);
+                throw new IllegalArgumentException("invalid offset range " + firstOffset + " to " + lastOffset);
             }
         }
 

@@ -2,13 +2,14 @@ package io.cyxcloud.events.query;
 
 import io.cyxcloud.events.state.BucketRow;
 
-/** What the decider answers to a bucket command. */
+/**
+ * The decider's reply to a bucket command.
+ */
 public sealed interface BucketReply {
     /**
-     * Done.
-     *
-     * @param row the bucket after the command; after a deletion, as it was before
-     */
+ * The bucket command succeeded.
+ * @param row the bucket after the command; for a deletion, its last state
+ */
     record BucketDone(BucketRow row) implements BucketReply {}
 
     record BucketRejected(Rejection reason, String detail) implements BucketReply {}

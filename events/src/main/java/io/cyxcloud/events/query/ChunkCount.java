@@ -1,16 +1,14 @@
 package io.cyxcloud.events.query;
 
 /**
- * How many chunks are alike in what is left of them.
- *
- * @param storageClass name of their placement rules
- * @param shardCount shards that each has when it is whole
- * @param leftCount shards that are left of each
- * @param lossesSurvived further losses that each survives, whichever; -1: it cannot be read
- * @param settling whether shards are on their way and none is missing, or the write quorum has not
- *     come yet and may never
- * @param chunkCount how many they are
- * @param dataBytes of all of them, without parity
+ * The number of chunks that share a storage class and a health state.
+ * @param storageClass name of the storage class
+ * @param shardCount shards per chunk at full redundancy
+ * @param leftCount available shards per chunk
+ * @param lossesSurvived further shard losses that each chunk tolerates in the worst case; -1 if it is unreadable
+ * @param settling whether shards are in flight with none missing, or the write quorum has not been reached and may never be
+ * @param chunkCount number of chunks in this group
+ * @param dataBytes total size of the chunks, excluding parity
  */
 public record ChunkCount(
         String storageClass,
@@ -22,7 +20,7 @@ public record ChunkCount(
         long dataBytes) {
     public ChunkCount {
         if (leftCount < 0 || leftCount > shardCount) {
-            throw new IllegalArgumentException(leftCount + " shards of " + shardCount + " left");
+            throw new IllegalArgumentException(leftCount + " available shards is out of range for " + shardCount + " shards");
         }
     }
 }

@@ -1,9 +1,8 @@
 package io.cyxcloud.events.query;
 
 /**
- * When a lifecycle rule lets go of an object or an upload.
- *
- * @param atMs Unix ms; of the calendar, also where days are shorter for tests
- * @param rule its id
+ * The time at which a lifecycle rule expires an object or aborts an upload.
+ * @param atMs expiry time, Unix ms; based on calendar days even if tests shorten the day
+ * @param rule id of the lifecycle rule
  */
 public record Expiry(long atMs, String rule) {}

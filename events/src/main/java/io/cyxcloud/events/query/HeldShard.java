@@ -4,14 +4,15 @@ import io.cyxcloud.events.state.ShardState;
 import io.cyxcloud.events.value.ShardId;
 
 /**
- * What metadata says of a shard on one node.
- *
- * @param state what shard events said last
- * @param released whether it is being deleted, with its chunk or because another node has it
- * @param sizeBytes what it must measure; 0 when its chunk's placement was not seen
+ * The metadata's view of a shard on one node.
+ * @param state state according to the latest shard event
+ * @param released whether the shard is being deleted, because its chunk was released or the copy was retired
+ * @param sizeBytes expected size in bytes; 0 if the chunk's placement has not been seen
  */
 public record HeldShard(ShardId shard, ShardState state, boolean released, int sizeBytes) {
-    /** Whether metadata counts on it: the node must have it. */
+    /**
+ * Returns whether the metadata expects the node to have this shard.
+ */
     public boolean counts() {
         return state == ShardState.STORED && !released;
     }

@@ -1,12 +1,18 @@
 package io.cyxcloud.events.query;
 
-/** Why an identity command was refused, in IAM's terms: the same at every replay. */
+/**
+ * The IAM error with which an identity command was rejected. Every replay gives the same result.
+ */
 public enum IdentityRejection {
     ENTITY_ALREADY_EXISTS,
     NO_SUCH_ENTITY,
-    /** A user that still has access keys is not deleted. */
+    /**
+ * The entity is still in use, such as a user that has access keys.
+ */
     DELETE_CONFLICT,
-    /** Too many users, or too many keys of one. */
+    /**
+ * A limit was exceeded, such as the number of users or of keys per user.
+ */
     LIMIT_EXCEEDED,
     INVALID_INPUT
 }

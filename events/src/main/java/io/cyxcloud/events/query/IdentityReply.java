@@ -3,20 +3,25 @@ package io.cyxcloud.events.query;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.state.UserRow;
 
-/** What the decider answers to an identity command. */
+/**
+ * The decider's reply to an identity command.
+ */
 public sealed interface IdentityReply {
-    /** Those in unions of old schemas, which older software could not read if they had more. */
+    /**
+ * The replies in the unions of the original schemas. Older software could not read those unions if they gained a branch.
+ */
     sealed interface Closed extends IdentityReply {}
 
     /**
-     * Done, to a user or its keys.
-     *
-     * @param user as it is after the command; after its deletion, as it was before
-     */
+ * A command about a user or its access keys succeeded.
+ * @param user the user after the command; for a deletion, its last state
+ */
     record IdentityDone(UserRow user) implements Closed {}
 
     record IdentityRejected(IdentityRejection reason, String detail) implements Closed {}
 
-    /** Done, to policies, groups or roles. */
+    /**
+ * A command about policies, groups or roles succeeded.
+ */
     record EntityDone(Entity entity) implements IdentityReply {}
 }

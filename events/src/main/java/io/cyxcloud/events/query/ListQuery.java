@@ -3,13 +3,11 @@ package io.cyxcloud.events.query;
 import io.cyxcloud.events.value.BucketId;
 
 /**
- * One page of a listing, in the order of the keys' UTF-8 bytes.
- *
- * @param prefix only keys that begin so; empty for all
- * @param delimiter rolls keys up to its first occurrence after the prefix; empty for none
- * @param startAfter exclusive; when it is itself a common prefix of this listing, everything below
- *     it is skipped; empty for the beginning
- * @param keysMax keys and common prefixes together, 0 to 1000
+ * Specifies one page of an object listing. Keys are sorted by their UTF-8 bytes.
+ * @param prefix required key prefix; empty for all keys
+ * @param delimiter groups keys into common prefixes at its first occurrence after the prefix; empty for none
+ * @param startAfter exclusive start key; if it is a common prefix of this listing, all keys under it are skipped; empty for the first page
+ * @param keysMax maximum number of keys and common prefixes combined, 0 to 1,000
  */
 public record ListQuery(
         BucketId bucket, String prefix, String delimiter, String startAfter, int keysMax) {
@@ -21,12 +19,16 @@ public record ListQuery(
         }
     }
 
-    /** The same listing from another place, or of another length. */
+    /**
+ * Returns the same query with a different start key and page size.
+ */
     public ListQuery page(String newStartAfter, int newKeysMax) {
         return new ListQuery(bucket, prefix, delimiter, newStartAfter, newKeysMax);
     }
 
-    /** Whether {@code key} is rolled up, and if so into what: the common prefix; else null. */
+    /**
+ * Returns the common prefix that {@code key} is grouped under, or null if there is none.
+ */
     public @org.jspecify.annotations.Nullable String commonPrefix(String key) {
         if (delimiter.isEmpty() || !key.startsWith(prefix)) {
             return null;

@@ -3,11 +3,10 @@ package io.cyxcloud.events.query;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An object as a listing shows it.
- *
- * @param etag without quotes
- * @param owner whose it is; null for the bucket owner's
- * @param sinceMs the log's time since when it is as it is, Unix ms; 0 when that is not known
+ * An entry of an object listing.
+ * @param etag ETag without quotes
+ * @param owner owner id; null for the bucket owner
+ * @param sinceMs log time of the object's last change, Unix ms; 0 if unknown
  */
 public record ListedObject(
         String key,
@@ -17,13 +16,17 @@ public record ListedObject(
         String storageClass,
         long sinceMs,
         @Nullable String owner) {
-    /** Of one of which it is not known since when. */
+    /**
+ * Creates an entry whose log time is unknown.
+ */
     public ListedObject(
             String key, long sizeBytes, String etag, long modifiedMs, String storageClass) {
         this(key, sizeBytes, etag, modifiedMs, storageClass, 0);
     }
 
-    /** Of one of the bucket owner's. */
+    /**
+ * Creates an entry that belongs to the bucket owner.
+ */
     public ListedObject(
             String key,
             long sizeBytes,

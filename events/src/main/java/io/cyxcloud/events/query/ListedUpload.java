@@ -4,9 +4,8 @@ import io.cyxcloud.events.value.UploadId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A multipart upload as a listing shows it.
- *
- * @param owner whose it is; null for the bucket owner's
+ * An entry of a multipart upload listing.
+ * @param owner owner id; null for the bucket owner
  */
 public record ListedUpload(
         String key, UploadId upload, long startedMs, String storageClass, @Nullable String owner) {}

@@ -7,12 +7,11 @@ import io.cyxcloud.events.value.VersionName.NullVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A version as a listing shows it.
- *
- * @param latest whether it is the current version of its key
- * @param deleteMarker then size, ETag and storage class are empty
- * @param etag without quotes
- * @param owner whose it is; null for the bucket owner's
+ * An entry of a version listing.
+ * @param latest whether this is the current version of its key
+ * @param deleteMarker whether this is a delete marker, which has no size, ETag or storage class
+ * @param etag ETag without quotes
+ * @param owner owner id; null for the bucket owner
  */
 public record ListedVersion(
         String key,
@@ -26,12 +25,16 @@ public record ListedVersion(
         long modifiedMs,
         String storageClass,
         @Nullable String owner) {
-    /** What S3 calls it. */
+    /**
+ * Returns the S3 version id.
+ */
     public VersionName name() {
         return nullVersion ? new NullVersion() : place();
     }
 
-    /** Its place among the versions of its key; a page can go on from here though it is deleted. */
+    /**
+ * Returns the position among the key's versions. A listing can resume there even if the version has been deleted.
+ */
     public VersionName place() {
         return new ExactVersion(sequence, id);
     }

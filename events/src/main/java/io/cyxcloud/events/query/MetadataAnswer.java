@@ -14,18 +14,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to a {@link MetadataQuery}. {@code sealedBy} is the bucket deletion that sealed the
- * bucket in this partition, if any: then the bucket may be gone.
+ * The response to a {@link MetadataQuery}. A non-null {@code fencedBy} is the deletion attempt that fenced the bucket in this partition, and means that the bucket may no longer exist.
  */
 public sealed interface MetadataAnswer {
     record BucketAnswer(@Nullable BucketRow row) implements MetadataAnswer {}
 
     /**
-     * One page of buckets, sorted by name.
-     *
-     * @param truncated whether more buckets match than this page holds
-     * @param totalCount all buckets of the owner, or of the cluster, regardless of prefix and page
-     */
+ * One page of buckets, sorted by name.
+ * @param truncated whether more buckets match than this page holds
+ * @param totalCount number of buckets of the owner, or of the cluster, regardless of prefix and page
+ */
     record BucketsAnswer(List<BucketRow> rows, boolean truncated, long totalCount)
             implements MetadataAnswer {
         public BucketsAnswer {
@@ -41,7 +39,9 @@ public sealed interface MetadataAnswer {
         }
     }
 
-    /** What became of an identity command. */
+    /**
+ * The outcome of an identity command.
+ */
     sealed interface OfIdentityOutcome extends MetadataAnswer {
         IdentityReply reply();
     }
@@ -59,16 +59,12 @@ public sealed interface MetadataAnswer {
     record SettingAnswer(@Nullable SettingRow row) implements MetadataAnswer {}
 
     /**
-     * A version of an object, a delete marker, or nothing.
-     *
-     * @param versioned whether the bucket is or was versioned
-     * @param expiry when a lifecycle rule lets go of the current version; null for never, and of a
-     *     version that was asked for by its name
-     * @param erasedMs when something of the key was erased last, by the log's time, where nothing
-     *     is found as of a time before; otherwise 0
-     * @param latestTags for an as-of read: the latest tags of the version found and the tags of the
-     *     key's current object, where they differ from the row's; otherwise empty
-     */
+ * The result of an object lookup: an object version, a delete marker, or neither.
+ * @param versioned whether the bucket is or was versioned
+ * @param expiry when a lifecycle rule expires the current version; null if never, or if the query specified a version
+ * @param erasedMs for a point-in-time read that finds nothing, the log time of the key's latest later erasure, Unix ms; otherwise 0
+ * @param latestTags for a point-in-time read, the latest tags of the version found and the tags of the key's current object, where they differ from the row's; otherwise empty
+ */
     record ObjectAnswer(
             @Nullable ObjectRow row,
             @Nullable DeletionId sealedBy,
@@ -82,7 +78,9 @@ public sealed interface MetadataAnswer {
             latestTags = List.copyOf(latestTags);
         }
 
-        /** Of what is. */
+        /**
+ * Creates the response to a read of the current state.
+ */
         public ObjectAnswer(
                 @Nullable ObjectRow row,
                 @Nullable DeletionId sealedBy,
@@ -114,11 +112,10 @@ public sealed interface MetadataAnswer {
     }
 
     /**
-     * A page of what metadata says of a node's shards.
-     *
-     * @param shards in the order of stream (as unsigned bytes), chunk and shard index
-     * @param next where the next page begins; null when there is none
-     */
+ * One page of the shards that the metadata records for a node.
+ * @param shards the shards, sorted by stream id (as unsigned bytes), chunk index and shard index
+ * @param next first chunk of the next page; null on the last page
+ */
     record HeldShardsAnswer(List<HeldShard> shards, @Nullable ChunkId next)
             implements MetadataAnswer {
         public HeldShardsAnswer {
@@ -129,10 +126,9 @@ public sealed interface MetadataAnswer {
     record DigestAnswer(PartitionDigest digest) implements MetadataAnswer {}
 
     /**
-     * What a partition's chunks were counted to.
-     *
-     * @param ageMs how long ago counting began, ms; each chunk was counted at some time since then
-     */
+ * The chunk counts of a partition, grouped by health.
+ * @param ageMs time since counting started, in ms; each chunk was counted at some point since then
+ */
     record ChunkCountsAnswer(List<ChunkCount> counts, long ageMs) implements MetadataAnswer {
         public ChunkCountsAnswer {
             counts = List.copyOf(counts);
@@ -140,10 +136,9 @@ public sealed interface MetadataAnswer {
     }
 
     /**
-     * What a partition's objects were counted to.
-     *
-     * @param ageMs how long ago counting began, ms
-     */
+ * The object counts of a partition, grouped by bucket.
+ * @param ageMs time since counting started, in ms
+ */
     record ObjectCountsAnswer(List<ObjectCount> counts, long ageMs) implements MetadataAnswer {
         public ObjectCountsAnswer {
             counts = List.copyOf(counts);
@@ -166,26 +161,36 @@ public sealed interface MetadataAnswer {
     }
 
     /**
-     * How much of the past a partition keeps.
-     *
-     * @param logMs the log's time there, Unix ms
-     * @param horizonMs how long superseded versions stay readable unless history is trimmed, ms
-     * @param fromMs the earliest time that can be read, Unix ms
-     */
+ * The history that a partition retains.
+ * @param logMs current log time of the partition, Unix ms
+ * @param horizonMs how long superseded versions stay readable unless history is trimmed, in ms
+ * @param fromMs earliest readable point in time, Unix ms
+ */
     record HistoryAnswer(long logMs, long horizonMs, long fromMs) implements MetadataAnswer {}
 
-    /** What was asked for lies before the history that is kept, which begins then, Unix ms. */
+    /**
+ * The requested point in time is older than the retained history.
+ * @param fromMs earliest readable point in time, Unix ms
+ */
     record OutOfHistoryAnswer(long fromMs) implements MetadataAnswer {}
 
-    /** This instance does not serve the partition, or not yet: ask for the owners again. */
+    /**
+ * This instance does not currently serve the partition. The client should look up the owners again.
+ */
     record NotOwnerAnswer(int partition) implements MetadataAnswer {}
 
-    /** The answer could not be had in time. */
+    /**
+ * The query could not be served in time.
+ */
     record UnavailableAnswer(String detail) implements MetadataAnswer {}
 
-    /** The command was decided, but how is no longer known here. */
+    /**
+ * The command was decided, but this instance no longer knows the outcome.
+ */
     record OutcomeUnknownAnswer(String detail) implements MetadataAnswer {}
 
-    /** The question is not valid. */
+    /**
+ * The query is invalid.
+ */
     record RefusedAnswer(String detail) implements MetadataAnswer {}
 }

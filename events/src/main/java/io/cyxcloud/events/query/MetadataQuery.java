@@ -12,14 +12,20 @@ import io.cyxcloud.events.value.VersionName;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A question to the instance that owns a partition of the metadata. All are linearizable. */
+/**
+ * A query to the instance that owns a metadata partition. Queries are linearizable unless documented otherwise.
+ */
 public sealed interface MetadataQuery {
-    /** Which table's partition the question is about. */
+    /**
+ * Returns the table to query.
+ */
     MetadataTable table();
 
     int partition();
 
-    /** Questions about buckets; one partition holds them all. */
+    /**
+ * A query about buckets, which are all in one partition.
+ */
     sealed interface OfBuckets extends MetadataQuery {
         @Override
         default MetadataTable table() {
@@ -32,7 +38,9 @@ public sealed interface MetadataQuery {
         }
     }
 
-    /** Questions about objects and uploads. */
+    /**
+ * A query about objects or multipart uploads.
+ */
     sealed interface OfObjects extends MetadataQuery {
         @Override
         default MetadataTable table() {
@@ -40,7 +48,9 @@ public sealed interface MetadataQuery {
         }
     }
 
-    /** Questions about users and their access keys; one partition holds them all. */
+    /**
+ * A query about IAM entities or access keys, which are all in one partition.
+ */
     sealed interface OfIdentity extends MetadataQuery {
         @Override
         default MetadataTable table() {
@@ -53,15 +63,16 @@ public sealed interface MetadataQuery {
         }
     }
 
-    /** All users, by name. */
+    /**
+ * Requests all users, sorted by name.
+ */
     record FindUsers() implements OfIdentity {}
 
     /**
-     * A page of what is written of one kind, by name.
-     *
-     * @param from name at which the page begins, there or not
-     * @param countMax rows at most, 1 to 500
-     */
+ * Requests one page of IAM entities of one kind, sorted by name.
+ * @param from inclusive start name, which need not exist
+ * @param countMax page size, 1 to 500
+ */
     record FindEntities(EntityKind kind, String from, int countMax) implements OfIdentity {
         public static final int COUNT_MAX = 500;
 
@@ -72,19 +83,20 @@ public sealed interface MetadataQuery {
         }
     }
 
-    /** What became of the command at this offset. */
+    /**
+ * Requests the outcome of the identity command at an offset.
+ */
     record FindIdentityOutcome(long offset, CommandId commandId) implements OfIdentity {}
 
     record FindBucket(String name) implements OfBuckets {}
 
     /**
-     * One page of buckets, sorted by name.
-     *
-     * @param prefix only names that start with it
-     * @param after only names that sort after it; empty for the first page
-     * @param owner only buckets of this owner id; null for all owners
-     * @param countMax page size, 0 (only count) to 10,000
-     */
+ * Requests one page of buckets, sorted by name.
+ * @param prefix required prefix of the bucket name
+ * @param after exclusive start name; empty for the first page
+ * @param owner owner id to filter by; null for all owners
+ * @param countMax page size, 0 (count only) to 10,000
+ */
     record FindBuckets(String prefix, String after, @Nullable String owner, int countMax)
             implements OfBuckets {
         public static final int COUNT_MAX = 10_000;
@@ -95,45 +107,64 @@ public sealed interface MetadataQuery {
             }
         }
 
-        /** The same query for the page that follows the given name. */
+        /**
+ * Returns the same query for the page after the given name.
+ */
         public FindBuckets pageAfter(String name) {
             return new FindBuckets(prefix, name, owner, countMax);
         }
     }
 
-    /** What became of the command at this offset. */
+    /**
+ * Requests the outcome of the bucket command at an offset.
+ */
     record FindBucketOutcome(long offset, CommandId commandId, String name) implements OfBuckets {}
 
-    /** A configuration document of a bucket. */
+    /**
+ * Requests a configuration document of a bucket.
+ */
     record FindSetting(String name, BucketSetting setting) implements OfBuckets {}
 
     /**
-     * A version of a key.
-     *
-     * @param version null for the current one
-     */
+ * Requests one version of a key.
+ * @param version the version to find; null for the current version
+ */
     record FindObject(int partition, BucketId bucket, String key, @Nullable VersionName version)
             implements OfObjects {
-        /** The current version. */
+        /**
+ * Creates a query for the current version.
+ */
         public FindObject(int partition, BucketId bucket, String key) {
             this(partition, bucket, key, null);
         }
     }
 
-    /** The object that was current when the log's time was this, Unix ms. */
+    /**
+ * Requests the object that was current at a point in time.
+ * @param timeMs log time to read at, Unix ms
+ */
     record FindObjectAsOf(int partition, BucketId bucket, String key, long timeMs)
             implements OfObjects {}
 
-    /** How much of the past this partition keeps. */
+    /**
+ * Requests the extent of the partition's retained history.
+ */
     record FindHistory(int partition) implements OfObjects {}
 
-    /** The first page of what this partition had when the log's time was this, Unix ms. */
+    /**
+ * Requests one page of the partition's objects as of a point in time.
+ * @param timeMs log time to read at, Unix ms
+ */
     record ListObjectsAsOf(int partition, ListQuery query, long timeMs) implements OfObjects {}
 
-    /** The first page of what this partition has. */
+    /**
+ * Requests one page of the partition's object versions.
+ */
     record ListVersions(int partition, VersionsQuery query) implements OfObjects {}
 
-    /** The first page of what this partition has. */
+    /**
+ * Requests one page of the partition's objects.
+ */
     record ListObjects(int partition, ListQuery query) implements OfObjects {}
 
     record FindParts(
@@ -145,10 +176,15 @@ public sealed interface MetadataQuery {
             int partsMax)
             implements OfObjects {}
 
-    /** The first page of what this partition has. */
+    /**
+ * Requests one page of the partition's multipart uploads.
+ */
     record ListUploads(int partition, UploadsQuery query) implements OfObjects {}
 
-    /** What became of the command at this offset; {@code key} is empty for a seal. */
+    /**
+ * Requests the outcome of the object command at an offset.
+ * @param key object key; empty for a bucket fence
+ */
     record FindObjectOutcome(
             int partition, long offset, CommandId commandId, BucketId bucket, String key)
             implements OfObjects {}
@@ -171,12 +207,10 @@ public sealed interface MetadataQuery {
     }
 
     /**
-     * What this partition knows of shards on a node, in the order of stream (as unsigned bytes),
-     * chunk and shard index.
-     *
-     * @param from the first chunk to look at; null: the very first
-     * @param chunksMax chunks looked at, 1 to 1,000
-     */
+ * Requests one page of the shards that the partition records for a node, sorted by stream id (as unsigned bytes), chunk index and shard index.
+ * @param from first chunk to scan; null to start at the beginning
+ * @param chunksMax maximum number of chunks to scan, 1 to 1,000
+ */
     record FindHeldShards(int partition, NodeId node, @Nullable ChunkId from, int chunksMax)
             implements MetadataQuery {
         public static final int CHUNKS_MAX = 1_000;
@@ -194,10 +228,9 @@ public sealed interface MetadataQuery {
     }
 
     /**
-     * How much the partition has of some buckets together.
-     *
-     * @param buckets up to 1,000
-     */
+ * Requests the combined size of some buckets in the partition.
+ * @param buckets bucket ids, at most 1,000
+ */
     record FindStoredSize(int partition, List<BucketId> buckets) implements OfObjects {
         public static final int BUCKETS_MAX = 1_000;
 
@@ -209,13 +242,14 @@ public sealed interface MetadataQuery {
         }
     }
 
-    /** What the partition's rows come to; not linearizable, the answer names its positions. */
+    /**
+ * Requests a digest of the partition's rows. Not linearizable: the response includes the positions that it reflects.
+ */
     record FindDigest(MetadataTable table, int partition) implements MetadataQuery {}
 
     /**
-     * How many chunks this partition has, by what is left of them; not linearizable, the answer
-     * tells its age.
-     */
+ * Requests the partition's chunk counts by health. Not linearizable: the response includes its age.
+ */
     record FindChunkCounts(int partition) implements MetadataQuery {
         @Override
         public MetadataTable table() {
@@ -223,7 +257,9 @@ public sealed interface MetadataQuery {
         }
     }
 
-    /** How many objects this partition has, by bucket; the same holds. */
+    /**
+ * Requests the partition's object counts by bucket. Not linearizable: the response includes its age.
+ */
     record FindObjectCounts(int partition) implements MetadataQuery {
         @Override
         public MetadataTable table() {
@@ -231,10 +267,14 @@ public sealed interface MetadataQuery {
         }
     }
 
-    /** The partition's active alerts. Not linearizable: a fold that has stopped responds too. */
+    /**
+ * Requests the partition's active alerts. Not linearizable, so a stopped fold also responds.
+ */
     record FindAlerts(MetadataTable table, int partition) implements MetadataQuery {}
 
-    /** Who owns which partition; any instance answers. */
+    /**
+ * Requests the owner of each partition of a table. Any instance can respond.
+ */
     record FindOwners(MetadataTable table) implements MetadataQuery {
         @Override
         public int partition() {

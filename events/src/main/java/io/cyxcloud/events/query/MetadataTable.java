@@ -1,6 +1,8 @@
 package io.cyxcloud.events.query;
 
-/** The partitioned tables of the metadata. */
+/**
+ * The partitioned metadata tables.
+ */
 public enum MetadataTable {
     BUCKETS,
     OBJECTS,

@@ -4,9 +4,8 @@ import io.cyxcloud.events.value.BucketId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many objects of a bucket a partition has: current versions, no delete markers.
- *
- * @param bucket null for all buckets together that had no place in the answer
- * @param sizeBytes of all of them, as clients see it
+ * The number of objects that a bucket has in one partition. Counts current versions, excluding delete markers.
+ * @param bucket bucket id; null for the sum over all buckets that did not fit in the response
+ * @param sizeBytes total plaintext size of the objects
  */
 public record ObjectCount(@Nullable BucketId bucket, long objectCount, long sizeBytes) {}

@@ -3,14 +3,11 @@ package io.cyxcloud.events.query;
 import java.util.List;
 
 /**
- * A page of a listing.
- *
- * @param entries in the order of the keys' UTF-8 bytes
- * @param commonPrefixes in the same order
- * @param truncated whether there is more
- * @param nextStartAfter where the next page starts, exclusive; the last key or common prefix here,
- *     or a later key up to which there is nothing else: a partition's page may end before it is
- *     full
+ * One page of an object listing.
+ * @param entries the objects, sorted by the UTF-8 bytes of their keys
+ * @param commonPrefixes the common prefixes, sorted by their UTF-8 bytes
+ * @param truncated whether more results follow
+ * @param nextStartAfter exclusive start of the next page: the last key or common prefix of this page, or a later key if no results lie between them, since a partition may end a page before it is full
  */
 public record ObjectPage(
         List<ListedObject> entries,

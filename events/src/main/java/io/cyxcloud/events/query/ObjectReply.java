@@ -7,16 +7,17 @@ import io.cyxcloud.events.value.VersionName;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What the decider answers to an object command. */
+/**
+ * The decider's reply to an object command.
+ */
 public sealed interface ObjectReply {
     /**
-     * CommitObject and CompleteUpload: this version is current.
-     *
-     * @param checksums S3 checksums in Base64 by algorithm
-     * @param name what S3 calls the version; null in a bucket that was never versioned
-     * @param encryption which key wraps its data keys; null for the cluster's own
-     * @param expiry when a lifecycle rule lets go of it; null for never
-     */
+ * The reply to a successful CommitObject or CompleteUpload: this version is now current.
+ * @param checksums S3 checksums in Base64, by algorithm
+ * @param name S3 version id; null if the bucket was never versioned
+ * @param encryption the key that wraps the data keys; null for the cluster's default key
+ * @param expiry when a lifecycle rule expires the version; null for never
+ */
     record ObjectWritten(
             VersionId version,
             String etag,
@@ -31,7 +32,9 @@ public sealed interface ObjectReply {
             checksums = Map.copyOf(checksums);
         }
 
-        /** In a bucket that was never versioned. */
+        /**
+ * Creates the reply for a bucket that was never versioned.
+ */
         public ObjectWritten(
                 VersionId version,
                 String etag,
@@ -41,7 +44,9 @@ public sealed interface ObjectReply {
             this(version, etag, sizeBytes, modifiedMs, checksums, null, null, null);
         }
 
-        /** What is to be said of a version. */
+        /**
+ * Returns the reply that describes a version.
+ */
         public static ObjectWritten of(ObjectVersion version, @Nullable VersionName name) {
             return new ObjectWritten(
                     version.id(),
@@ -61,38 +66,38 @@ public sealed interface ObjectReply {
     }
 
     /**
-     * Any other command: done, or there was nothing to do.
-     *
-     * @param name the version that it was about, or the delete marker that was made; null in a
-     *     bucket that was never versioned, unless the command named one
-     * @param deleteMarker whether that is a delete marker
-     * @param expiry when a lifecycle rule aborts the upload that was started; null for never
-     */
+ * The reply to any other object command that succeeded or had nothing to do.
+ * @param name the affected version or the new delete marker; null if the bucket was never versioned, unless the command specified a version
+ * @param deleteMarker whether that version is a delete marker
+ * @param expiry when a lifecycle rule aborts the newly started upload; null for never
+ */
     record ObjectAccepted(@Nullable VersionName name, boolean deleteMarker, @Nullable Expiry expiry)
             implements ObjectReply {
-        /** There is no version to be named. */
+        /**
+ * Creates a reply without a version.
+ */
         public ObjectAccepted() {
             this(null, false);
         }
 
-        /** About a version. */
+        /**
+ * Creates a reply about a version.
+ */
         public ObjectAccepted(@Nullable VersionName name, boolean deleteMarker) {
             this(name, deleteMarker, null);
         }
     }
 
     /**
-     * SealBucket: sealed.
-     *
-     * @param empty whether the partition has no object and no upload of the bucket
-     */
+ * The bucket is now fenced in this partition.
+ * @param empty whether the bucket has no objects or uploads in this partition
+ */
     record PartitionSealed(boolean empty) implements ObjectReply {}
 
     /**
-     * Nothing was done.
-     *
-     * @param logMs the log's time, Unix ms, where that is the reason; otherwise 0
-     */
+ * The object command was rejected and had no effect.
+ * @param logMs log time, Unix ms, if it is the reason for the rejection; otherwise 0
+ */
     record ObjectRejected(Rejection reason, String detail, long logMs) implements ObjectReply {
         public ObjectRejected(Rejection reason, String detail) {
             this(reason, detail, 0);

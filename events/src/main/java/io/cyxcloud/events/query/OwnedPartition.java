@@ -2,14 +2,13 @@ package io.cyxcloud.events.query;
 
 /**
  * A partition and the address of the instance that serves it.
- *
- * @param current whether that instance hears from the brokers; one that does not may have lost the
- *     partition, and answers only what may be stale
- * @param applied the last offset that it has applied; of two that claim a partition, the one that
- *     is further is believed. -1 when it is not known
+ * @param current whether the instance is in contact with the brokers; if not, it may have lost the partition and serves only queries that allow stale results
+ * @param applied last offset that the instance applied, or -1 if unknown; if two instances claim a partition, the higher offset wins
  */
 public record OwnedPartition(int partition, String host, int port, boolean current, long applied) {
-    /** Of an instance that is only known to be there. */
+    /**
+ * Creates an entry for an instance of which only the address is known.
+ */
     public OwnedPartition(int partition, String host, int port) {
         this(partition, host, port, true, -1);
     }

@@ -6,10 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An upload and a page of its parts.
- *
- * @param parts in ascending order of part number
- * @param truncated whether there are more after the last one here
+ * A multipart upload and one page of its parts.
+ * @param upload the multipart upload
+ * @param parts the parts, sorted by part number
+ * @param truncated whether more parts follow
  * @param expiry when a lifecycle rule aborts the upload; null for never
  */
 public record PartPage(

@@ -4,14 +4,11 @@ import io.cyxcloud.events.value.Bytes;
 import java.util.List;
 
 /**
- * What a partition's rows came to when exactly the records up to some positions were folded.
- *
- * @param positions one a topic that the partition folds, the first is the topic that it is numbered
- *     by
- * @param rowCount rows that the digest covers
- * @param rowBytes keys and values of them
- * @param digest 32 bytes: the sum of the rows' SHA-256, in four words of 64 bits each, so that the
- *     order of the rows does not matter
+ * A digest of a partition's rows after folding exactly the records up to the given positions.
+ * @param positions one position per input topic, starting with the topic that defines the partition numbers
+ * @param rowCount number of rows that the digest covers
+ * @param rowBytes total size of the rows' keys and values
+ * @param digest 32 bytes: the sum of the rows' SHA-256 hashes in four 64-bit words, which is independent of row order
  */
 public record PartitionDigest(
         MetadataTable table,

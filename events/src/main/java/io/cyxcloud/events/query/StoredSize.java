@@ -1,10 +1,9 @@
 package io.cyxcloud.events.query;
 
 /**
- * How much is stored in buckets.
- *
- * @param objectCount versions of objects, without delete markers
- * @param sizeBytes of them and of the parts of uploads that go on, as clients see them
+ * The storage used by a set of buckets.
+ * @param objectCount number of object versions, excluding delete markers
+ * @param sizeBytes plaintext size of those versions and of the parts of incomplete uploads
  */
 public record StoredSize(long objectCount, long sizeBytes) {
     public static final StoredSize NONE = new StoredSize(0, 0);

@@ -5,12 +5,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page of multipart uploads.
- *
- * @param entries by key, then by upload id
- * @param truncated whether there is more
- * @param nextKeyMarker where the next page starts: the last key or common prefix here
- * @param nextUploadIdMarker the upload id that goes with it; null after a common prefix
+ * One page of a multipart upload listing.
+ * @param entries the uploads, sorted by key and then by upload id
+ * @param truncated whether more results follow
+ * @param nextKeyMarker key marker for the next page: the last key or common prefix of this page
+ * @param nextUploadIdMarker upload id marker for the next page; null after a common prefix
  */
 public record UploadPage(
         List<ListedUpload> entries,

@@ -5,13 +5,11 @@ import io.cyxcloud.events.value.UploadId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One page of the multipart uploads that go on, by key, then by upload id.
- *
- * @param prefix only keys that begin so; empty for all
- * @param delimiter rolls keys up to its first occurrence after the prefix; empty for none
- * @param keyMarker exclusive; with an upload id marker, uploads of this very key after that id are
- *     still listed; empty for the beginning
- * @param uploadsMax uploads and common prefixes together, 0 to 1000
+ * Specifies one page of incomplete multipart uploads, sorted by key and then by upload id.
+ * @param prefix required key prefix; empty for all keys
+ * @param delimiter groups keys into common prefixes at its first occurrence after the prefix; empty for none
+ * @param keyMarker exclusive start key, or empty for the first page; with an upload id marker, later uploads of this key are included
+ * @param uploadsMax maximum number of uploads and common prefixes combined, 0 to 1,000
  */
 public record UploadsQuery(
         BucketId bucket,

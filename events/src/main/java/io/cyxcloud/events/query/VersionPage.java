@@ -5,12 +5,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page of versions.
- *
- * @param entries by key, the versions of a key newest first
- * @param truncated whether there is more
- * @param nextKeyMarker where the next page starts: the last key or common prefix here
- * @param nextVersionMarker the version that goes with it; null after a common prefix
+ * One page of a version listing.
+ * @param entries the versions, sorted by key and then newest first
+ * @param truncated whether more results follow
+ * @param nextKeyMarker key marker for the next page: the last key or common prefix of this page
+ * @param nextVersionMarker version marker for the next page; null after a common prefix
  */
 public record VersionPage(
         List<ListedVersion> entries,

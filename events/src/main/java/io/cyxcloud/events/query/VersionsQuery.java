@@ -5,15 +5,12 @@ import io.cyxcloud.events.value.VersionName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One page of a bucket's versions: keys in the order of their UTF-8 bytes, the versions of a key
- * newest first.
- *
- * @param prefix only keys that begin so; empty for all
- * @param delimiter rolls keys up to its first occurrence after the prefix; empty for none
- * @param keyMarker the page starts after all of this key, or after this common prefix; empty for
- *     the beginning
- * @param versionMarker then the page starts among the versions of {@code keyMarker}, after this one
- * @param entriesMax versions, delete markers and common prefixes together, 0 to 1000
+ * Specifies one page of a version listing, sorted by the UTF-8 bytes of the keys and then newest first.
+ * @param prefix required key prefix; empty for all keys
+ * @param delimiter groups keys into common prefixes at its first occurrence after the prefix; empty for none
+ * @param keyMarker the page starts after all versions of this key, or after this common prefix; empty for the first page
+ * @param versionMarker if not null, the page starts after this version of {@code keyMarker} instead
+ * @param entriesMax maximum number of versions, delete markers and common prefixes combined, 0 to 1,000
  */
 public record VersionsQuery(
         BucketId bucket,
@@ -27,7 +24,7 @@ public record VersionsQuery(
             throw new IllegalArgumentException("entriesMax " + entriesMax + ": expected 0..1000");
         }
         if (versionMarker != null && keyMarker.isEmpty()) {
-            throw new IllegalArgumentException("a version marker without a key marker");
+            throw new IllegalArgumentException("a version marker requires a key marker");
         }
     }
 }

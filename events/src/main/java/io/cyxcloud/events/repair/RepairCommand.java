@@ -11,14 +11,13 @@ public sealed interface RepairCommand {
     ShardId shard();
 
     /**
-     * Rebuild shards of a chunk, all in one pass over others.
-     *
-     * @param shard the first of them
-     * @param target the node that shall hold it
-     * @param attempt counts from 1
-     * @param more the others, if any
-     * @param leaseEndMs when another attempt may be made, by the clock of who decides, Unix ms
-     */
+ * Instructs a repair agent to rebuild one or more shards of a chunk in a single pass over the source shards.
+ * @param shard the first shard to rebuild
+ * @param target node that should store the first shard
+ * @param attempt attempt number, starting at 1
+ * @param more the other shards to rebuild and their target nodes
+ * @param leaseEndMs time after which another attempt may be scheduled, by the decider's clock, Unix ms
+ */
     record RepairScheduled(
             ShardId shard,
             NodeId target,
@@ -33,10 +32,9 @@ public sealed interface RepairCommand {
         }
 
         /**
-         * Of one chunk.
-         *
-         * @param targets at least one
-         */
+ * Creates a command for shards of one chunk.
+ * @param targets the shards and their target nodes; at least one
+ */
         public static RepairScheduled of(
                 ChunkId chunk,
                 List<ShardTarget> targets,
@@ -55,7 +53,9 @@ public sealed interface RepairCommand {
                     leaseEndMs);
         }
 
-        /** All shards that are rebuilt. */
+        /**
+ * Returns all shards to rebuild, with their target nodes.
+ */
         public List<ShardTarget> targets() {
             List<ShardTarget> all = new ArrayList<>();
             all.add(new ShardTarget(shard.index(), target));

@@ -2,5 +2,7 @@ package io.cyxcloud.events.repair;
 
 import io.cyxcloud.events.value.NodeId;
 
-/** The node that shall hold a shard of the chunk. */
+/**
+ * A shard index and the node that should store that shard.
+ */
 public record ShardTarget(int index, NodeId node) {}

@@ -3,15 +3,16 @@ package io.cyxcloud.events.settlement;
 import io.cyxcloud.events.usage.Day;
 import java.util.List;
 
-/** Events of {@code cyx.settlement-events}: a day's payout. Times are Unix ms. */
+/**
+ * Events of {@code cyx.settlement-events}: the daily payout to node operators. Times are Unix ms.
+ */
 public sealed interface SettlementEvent {
     Day day();
 
     /**
-     * What node operators get. The first plan of a day holds, any other has no effect.
-     *
-     * @param batches transfers that are paid together, in order
-     */
+ * The payout to node operators for one day was planned. Only the first plan for a day takes effect.
+ * @param batches ordered batches of transfers; each batch is paid together
+ */
     record PayoutPlanned(Day day, List<List<Transfer>> batches, long atMs)
             implements SettlementEvent {
         public PayoutPlanned {
@@ -20,19 +21,21 @@ public sealed interface SettlementEvent {
     }
 
     /**
-     * A payment is ready, and may be sent from now on. Has no effect while the batch has another
-     * one, or is paid.
-     *
-     * @param batch index in the plan
-     */
+ * A payment was signed and may now be submitted. Ignored if the batch is paid or already has a pending payment.
+ * @param batch index of the batch in the plan
+ */
     record PaymentSigned(Day day, int batch, SignedPayment payment, long atMs)
             implements SettlementEvent {}
 
-    /** The payment has not taken effect and never will: another one may be made. */
+    /**
+ * A payment did not take effect and never will, so the batch may be paid again.
+ */
     record PaymentVoided(Day day, int batch, String reference, String reason, long atMs)
             implements SettlementEvent {}
 
-    /** The payment has taken effect for good. */
+    /**
+ * A payment is final.
+ */
     record PaymentSettled(Day day, int batch, String reference, long atMs)
             implements SettlementEvent {}
 }

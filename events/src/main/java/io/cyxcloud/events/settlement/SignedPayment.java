@@ -3,11 +3,10 @@ package io.cyxcloud.events.settlement;
 import io.cyxcloud.events.value.Bytes;
 
 /**
- * Takes effect once at most, however often it is sent, and never when its time is over.
- *
- * @param reference by which the ledger finds it
- * @param content what is sent
- * @param signedAt in the ledger's time, before which it cannot have taken effect
- * @param validUntil in the ledger's time
+ * A signed ledger transaction. It takes effect at most once, however often it is submitted, and never after it expires.
+ * @param reference identifies the payment on the ledger; on Solana, the signature
+ * @param content the bytes to submit
+ * @param signedAt ledger time before which the payment cannot have taken effect; on Solana, a slot
+ * @param validUntil ledger time at which the payment expires; on Solana, a block height
  */
 public record SignedPayment(String reference, Bytes content, long signedAt, long validUntil) {}

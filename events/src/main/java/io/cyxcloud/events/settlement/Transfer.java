@@ -1,9 +1,8 @@
 package io.cyxcloud.events.settlement;
 
 /**
- * What somebody is paid.
- *
- * @param wallet address on the ledger
- * @param amount in the ledger's smallest unit
+ * An amount paid to one wallet.
+ * @param wallet recipient's address on the ledger
+ * @param amount amount in the ledger's smallest unit; on Solana, lamports
  */
 public record Transfer(String wallet, long amount) {}

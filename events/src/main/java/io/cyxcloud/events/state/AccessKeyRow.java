@@ -2,5 +2,7 @@ package io.cyxcloud.events.state;
 
 import io.cyxcloud.events.identity.AccessKeyStatus;
 
-/** An access key of a user. Its secret is only in the event that created it. */
+/**
+ * An access key of a user. The secret is stored only in the event that created the key.
+ */
 public record AccessKeyRow(String accessKey, AccessKeyStatus status, long createdMs) {}

@@ -5,14 +5,12 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 
 /**
- * A bucket that exists.
- *
- * @param owner access key that made it
- * @param location S3's location constraint, as it was asked for
- * @param lastCommand the command that wrote this row
- * @param rules what the object decider must know of it
- * @param announcedRevision the latest revision of the rules that every object partition is known to
- *     have
+ * The stored state of an existing bucket.
+ * @param owner access key or account that owns the bucket
+ * @param location S3 location constraint, as requested
+ * @param lastCommand id of the command that wrote this row
+ * @param rules versioning and object lock settings
+ * @param announcedRevision latest rules revision that every object partition is known to have applied
  */
 public record BucketRow(
         String name,
@@ -24,7 +22,9 @@ public record BucketRow(
         CommandId lastCommand,
         BucketRules rules,
         long announcedRevision) {
-    /** A bucket without rules. */
+    /**
+ * Creates a row with the default rules.
+ */
     public BucketRow(
             String name,
             BucketId bucket,
@@ -36,7 +36,9 @@ public record BucketRow(
         this(name, bucket, owner, location, createdMs, state, lastCommand, BucketRules.NONE, 0);
     }
 
-    /** Whether every object partition has the rules. */
+    /**
+ * Returns whether every object partition has applied the current rules.
+ */
     public boolean isAnnounced() {
         return announcedRevision == rules.revision();
     }

@@ -6,18 +6,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the log says of a chunk.
- *
- * @param shape null while only shard events were seen: the two topics have no order between them
- * @param holders by index, then by node; of a released chunk, those that have not said yet that the
- *     shard is deleted
- * @param storedMax the most shards that were stored at one time
- * @param released whether its shards are being deleted; for ever
- * @param told what was last told of its health; null when there is nothing to tell: before the
- *     write quorum, while shards are on their way and none is missing, and once it is released
- * @param overdue whether it was committed and its shards had time to be acknowledged: those that no
- *     node ever said anything of are missing; false again once there are none and it had its quorum
- * @param move the shard that was ordered to another node last, whatever became of it; null for none
+ * The stored state of a chunk, folded from placements and shard events.
+ * @param shape parameters from the placement; null until it is folded, since shard events may arrive first
+ * @param holders shard holders, sorted by index and then by node; for a released chunk, those that have not yet confirmed deletion
+ * @param storedMax highest number of shards stored at one time
+ * @param released whether the shards are being deleted; irreversible
+ * @param told health last emitted in a chunk event; null before the write quorum, while shards are in flight with none missing, and after release
+ * @param overdue whether the chunk is committed and past its acknowledgement deadline, so that shards without any event count as missing; reset once there are none and the quorum was reached
+ * @param move the most recently requested shard move, regardless of its outcome; null if none
  */
 public record ChunkRow(
         @Nullable ChunkShape shape,
@@ -32,11 +28,13 @@ public record ChunkRow(
     public ChunkRow {
         holders = List.copyOf(holders);
         if (overdue && shape == null) {
-            throw new IllegalArgumentException("what was not placed is not overdue");
+            throw new IllegalArgumentException("a chunk without a placement cannot be overdue");
         }
     }
 
-    /** Of a chunk of which no shard was ordered to another node. */
+    /**
+ * Creates a row without a shard move.
+ */
     public ChunkRow(
             @Nullable ChunkShape shape,
             List<ShardHolder> holders,
@@ -47,7 +45,9 @@ public record ChunkRow(
         this(shape, holders, storedMax, released, told, overdue, null);
     }
 
-    /** The nodes that hold a shard, did, or were to. */
+    /**
+ * Returns the nodes that store a shard, stored one earlier or were assigned one.
+ */
     public List<NodeId> nodes() {
         return holders.stream().map(ShardHolder::node).distinct().toList();
     }

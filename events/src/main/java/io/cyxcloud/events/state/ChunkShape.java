@@ -4,9 +4,8 @@ import io.cyxcloud.events.value.RedundancyScheme;
 import java.util.List;
 
 /**
- * What the placement fixes for a chunk.
- *
- * @param datacenters those that its shards may be in; empty for all
+ * The immutable parameters of a chunk, set by its placement.
+ * @param datacenters datacenters that may store the shards; empty for all
  */
 public record ChunkShape(
         String storageClass,
@@ -20,7 +19,9 @@ public record ChunkShape(
         datacenters = List.copyOf(datacenters);
     }
 
-    /** Of a chunk that may be anywhere. */
+    /**
+ * Creates the parameters of a chunk without a datacenter restriction.
+ */
     public ChunkShape(
             String storageClass,
             RedundancyScheme scheme,

@@ -2,5 +2,7 @@ package io.cyxcloud.events.state;
 
 import io.cyxcloud.events.query.IdentityReply.EntityDone;
 
-/** A command about policies, groups or roles that was done. */
+/**
+ * The stored outcome of a successful command about policies, groups or roles.
+ */
 public record DecidedEntityRow(EntityDone reply) implements DecisionRow {}

@@ -2,5 +2,7 @@ package io.cyxcloud.events.state;
 
 import io.cyxcloud.events.query.IdentityReply;
 
-/** A decision about a user or its keys, or a rejection of any command. */
+/**
+ * The stored outcome of a command about a user or its keys, or of any rejected identity command.
+ */
 public record DecidedRow(IdentityReply.Closed reply) implements DecisionRow {}

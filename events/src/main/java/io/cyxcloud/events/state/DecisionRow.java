@@ -2,7 +2,9 @@ package io.cyxcloud.events.state;
 
 import io.cyxcloud.events.query.IdentityReply;
 
-/** How a recent identity command was decided. A retry is answered by it. */
+/**
+ * The stored outcome of a recent identity command. A retry receives the same reply.
+ */
 public sealed interface DecisionRow permits DecidedRow, DecidedEntityRow {
     IdentityReply reply();
 

@@ -5,16 +5,14 @@ import io.cyxcloud.events.identity.InlinePolicy;
 import java.util.List;
 
 /**
- * What is written of a user, group, role or managed policy besides keys. A user has a row while it
- * has policies or is in groups.
- *
- * @param id drawn at random and never used again; of a user or a role whom its buckets belong to
- * @param document of a managed policy what it says, of a role who may assume it; otherwise empty
- * @param version how many documents it has had
- * @param changedMs when the document was set
- * @param inline its own policies, by name
- * @param attached names of managed policies, in their order
- * @param groups names of the groups that a user is in, in their order
+ * The stored state of a user, group, role or managed policy, excluding access keys. A user has a row only while it has policies or groups.
+ * @param id random id that is never reused; for a user or a role, the owner id of its buckets
+ * @param document JSON of a managed policy, or of a role's trust policy; otherwise empty
+ * @param version number of times that the document has been set
+ * @param changedMs time at which the document was set, Unix ms
+ * @param inline inline policies, sorted by name
+ * @param attached names of the attached managed policies, sorted
+ * @param groups names of the user's groups, sorted
  */
 public record EntityRow(
         Entity entity,
@@ -33,7 +31,9 @@ public record EntityRow(
         groups = List.copyOf(groups);
     }
 
-    /** Without policies or groups. */
+    /**
+ * Creates a row without policies or groups.
+ */
     public static EntityRow of(
             Entity entity, String id, String description, String document, long createdMs) {
         return new EntityRow(
@@ -49,7 +49,9 @@ public record EntityRow(
                 List.of());
     }
 
-    /** The same with another document. */
+    /**
+ * Returns a copy with a new document and the next version number.
+ */
     public EntityRow withDocument(String other, long atMs) {
         return new EntityRow(
                 entity,
@@ -64,22 +66,18 @@ public record EntityRow(
                 groups);
     }
 
-    /** The same with these policies of its own. */
     public EntityRow withInline(List<InlinePolicy> policies) {
         return with(policies, attached, groups);
     }
 
-    /** The same with these managed policies attached. */
     public EntityRow withAttached(List<String> policies) {
         return with(inline, policies, groups);
     }
 
-    /** The same in these groups. */
     public EntityRow withGroups(List<String> names) {
         return with(inline, attached, names);
     }
 
-    /** Whether it has neither policies nor groups. */
     public boolean isBare() {
         return inline.isEmpty() && attached.isEmpty() && groups.isEmpty();
     }

@@ -1,4 +1,7 @@
 package io.cyxcloud.events.state;
 
-/** How far an object partition said that it is. */
+/**
+ * The latest watermark received from an object partition.
+ * @param upToMs the watermark, Unix ms
+ */
 public record FoldedRow(int partitionCount, long upToMs) {}

@@ -1,8 +1,7 @@
 package io.cyxcloud.events.state;
 
 /**
- * Whose an access key is.
- *
- * @param user the user's name
+ * Maps an access key to its user.
+ * @param user name of the user that owns the key
  */
 public record KeyHolderRow(String user) {}

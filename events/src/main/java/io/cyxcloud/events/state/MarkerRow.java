@@ -4,9 +4,8 @@ import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.VersionId;
 
 /**
- * A delete marker.
- *
- * @param lastCommand the command that made it: a retry of it is answered from here
+ * The stored state of a delete marker.
+ * @param lastCommand id of the command that created the marker, used to recognize retries
  */
 public record MarkerRow(
         VersionId id, long sequence, boolean nullVersion, long modifiedMs, CommandId lastCommand)

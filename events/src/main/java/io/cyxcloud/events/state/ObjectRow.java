@@ -7,16 +7,12 @@ import io.cyxcloud.events.value.VersionId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A version of an object. In a store the bytes of an inline body are apart, so that a listing does
- * not read them.
- *
- * @param lastCommand the command that wrote this row: a retry of it is answered from here
- * @param fromUpload the multipart upload that this version was made by, if any
- * @param sequence orders the versions of a key: a higher one is newer; 0 in a bucket that was never
- *     versioned
- * @param nullVersion whether it is the null version of S3
- * @param sinceMs the log's time of the command that made the row what it is, where it is current;
- *     set when it is stored, 0 before and in rows from before there was history
+ * The stored state of an object version. The store keeps inline content separately so that listings do not read it.
+ * @param lastCommand id of the command that wrote this row, used to recognize retries
+ * @param fromUpload the multipart upload that created the version; null if none
+ * @param sequence orders the versions of a key, higher is newer; 0 if the bucket was never versioned
+ * @param nullVersion whether this is S3's null version
+ * @param sinceMs for a current version, the log time of the command that last changed the row, Unix ms; 0 until the row is stored, and in rows that predate history
  */
 public record ObjectRow(
         ObjectVersion version,
@@ -26,7 +22,9 @@ public record ObjectRow(
         boolean nullVersion,
         long sinceMs)
         implements VersionRow {
-    /** A row that is not stored yet. */
+    /**
+ * Creates a row that has not been stored yet.
+ */
     public ObjectRow(
             ObjectVersion version,
             CommandId lastCommand,
@@ -36,7 +34,9 @@ public record ObjectRow(
         this(version, lastCommand, fromUpload, sequence, nullVersion, 0);
     }
 
-    /** A row of a bucket that was never versioned. */
+    /**
+ * Creates a row for a bucket that was never versioned.
+ */
     public ObjectRow(ObjectVersion version, CommandId lastCommand, @Nullable UploadId fromUpload) {
         this(version, lastCommand, fromUpload, 0, true);
     }

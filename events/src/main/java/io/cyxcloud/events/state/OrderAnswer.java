@@ -3,8 +3,7 @@ package io.cyxcloud.events.state;
 import io.cyxcloud.events.value.CommandId;
 
 /**
- * How an operator's order was answered.
- *
- * @param refusal empty when it was carried out
+ * The stored outcome of an admin command.
+ * @param refusal reason for rejecting the command; empty if it was executed
  */
 public record OrderAnswer(CommandId commandId, String refusal) {}

@@ -4,21 +4,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How the last operators' orders were answered, the oldest first. A retry is answered by it.
- *
- * @param answers {@link #ANSWERS_MAX} at most
+ * The outcomes of the most recent admin commands. A retry receives the stored outcome.
+ * @param answers the outcomes, oldest first; at most 100
  */
 public record OrdersRow(List<OrderAnswer> answers) {
     public static final OrdersRow NONE = new OrdersRow(List.of());
 
-    /** Operators order by hand; some 60 bytes each. */
+    /**
+ * Admin commands are issued by hand, so few are needed. Each outcome takes about 60 bytes.
+ */
     public static final int ANSWERS_MAX = 100;
 
     public OrdersRow {
         answers = List.copyOf(answers);
     }
 
-    /** With one more; the oldest goes when there are too many. */
+    /**
+ * Returns a copy with the outcome appended, evicting the oldest if the row is full.
+ */
     public OrdersRow with(OrderAnswer answer) {
         List<OrderAnswer> now = new ArrayList<>(answers);
         now.add(answer);

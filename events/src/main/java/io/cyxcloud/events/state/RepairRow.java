@@ -9,19 +9,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What repair knows of a chunk that is not whole, or some of whose shards are on draining nodes
- * only. Times are Unix ms.
- *
- * @param missing indexes as ChunkDegraded told last
- * @param leftCount shards left
- * @param sinceMs when it was told that shards are missing, none of them before
- * @param dueMs when to look at it again; 0: when something new is told
- * @param attempts commands that were sent for it since a shard came back
- * @param underWay the command that has not ended yet; null for none
- * @param answered indexes of that command of which the outcome is known
- * @param failed nodes of the last attempts that did not get their shard
- * @param notBeforeMs no attempt before, because the last one failed
- * @param leaving indexes of shards to be copied off draining nodes, as ShardsLeaving told last
+ * The repair state of a chunk that is degraded or has draining shards. Times are Unix ms.
+ * @param missing indexes of the missing shards, from the latest ChunkDegraded
+ * @param leftCount number of available shards
+ * @param sinceMs time at which shards were first reported missing, Unix ms
+ * @param dueMs time of the next evaluation, Unix ms; 0 to wait for the next event
+ * @param attempts repair commands sent since a shard last came back
+ * @param underWay the repair command in flight; null if none
+ * @param answered shard indexes of that command whose outcome is known
+ * @param failed target nodes that did not receive their shard in recent attempts
+ * @param notBeforeMs end of the backoff after a failed attempt, Unix ms
+ * @param leaving indexes of the shards to copy off draining nodes
  */
 public record RepairRow(
         List<Integer> missing,
@@ -35,7 +33,9 @@ public record RepairRow(
         List<NodeId> failed,
         long notBeforeMs,
         List<Integer> leaving) {
-    /** A node's word on what it stored is in the chunk's row by then, but for a rare time. */
+    /**
+ * Time within which a node's acknowledgement almost always reaches the chunk's row.
+ */
     static final long ACKNOWLEDGED_WITHIN_MS = 2_000;
 
     public RepairRow {
@@ -45,7 +45,9 @@ public record RepairRow(
         leaving = List.copyOf(leaving);
     }
 
-    /** Of a chunk of which nothing is known yet; to be looked at once. */
+    /**
+ * Creates the row for a newly reported chunk, due immediately.
+ */
     public static RepairRow of(
             List<Integer> missing, int leftCount, ChunkSurvey survey, long sinceMs, long nowMs) {
         return new RepairRow(
@@ -54,14 +56,13 @@ public record RepairRow(
     }
 
     /**
-     * With what is told now; to be looked at once. What leaves is told after it. When fewer shards
-     * are left than before, a pause holds it up no longer than what the last attempt stored takes
-     * to be told: until then the nodes that have it look free. When a shard came back, or one more
-     * is lost while a command is under way that does not know of it, the attempts count anew; when
-     * all that were missing came back, so does the time since others are.
-     *
-     * @param toldMs when it was told, Unix ms
-     */
+ * Applies a chunk health event and makes the row due immediately. Clears the draining shards, which a separate event reports afterwards.
+ * 
+ * <p>If fewer shards are available than before, any backoff is shortened to the time that the last attempt's acknowledgements need to arrive. Until then, the nodes that received those shards still look free.
+ * 
+ * <p>The attempt count resets if a shard came back, or if another shard was lost while a command is in flight. {@code sinceMs} resets if all previously missing shards came back.
+ * @param toldMs time of the event, Unix ms
+ */
     public RepairRow withWord(
             List<Integer> nowMissing, int nowLeft, ChunkSurvey nowSurvey, long toldMs, long nowMs) {
         boolean isNews =
@@ -83,9 +84,8 @@ public record RepairRow(
     }
 
     /**
-     * With the shards that are to be copied off draining nodes; to be looked at once. When one of
-     * those before is not among them, the attempts count anew.
-     */
+ * Sets the shards to copy off draining nodes and makes the row due immediately. The attempt count resets if a previously draining shard is no longer listed.
+ */
     public RepairRow withLeaving(
             List<Integer> nowLeaving, int nowLeft, ChunkSurvey nowSurvey, long nowMs) {
         return new RepairRow(
@@ -102,7 +102,9 @@ public record RepairRow(
                 nowLeaving);
     }
 
-    /** Indexes of shards that are left: some node stores each, and none of them is missing. */
+    /**
+ * Returns the indexes of the shards that are stored on some node and not missing.
+ */
     public BitSet left() {
         BitSet left = new BitSet();
         for (ShardHolder holder : survey.holders()) {
@@ -115,9 +117,8 @@ public record RepairRow(
     }
 
     /**
-     * Missing shards that those which are left give: all while the chunk can be read, and then
-     * perhaps the only one that a local group lacks.
-     */
+ * Returns the missing shards that can be rebuilt. These are all of them if the chunk is decodable, and otherwise those that are the only loss in their local group.
+ */
     public List<Integer> rebuildable() {
         BitSet left = left();
         return survey.scheme().isDecodable(left)
@@ -146,7 +147,9 @@ public record RepairRow(
                 leaving);
     }
 
-    /** A command was sent; it is looked at again when its lease ends. */
+    /**
+ * Records that a command was sent. The row is due again when the command's lease ends.
+ */
     public RepairRow withSent(RepairScheduled command) {
         return new RepairRow(
                 missing,
@@ -162,7 +165,9 @@ public record RepairRow(
                 leaving);
     }
 
-    /** The outcomes of some shards are known, of the command that goes on. */
+    /**
+ * Records the shards of the in-flight command whose outcome is known.
+ */
     public RepairRow withAnswered(List<Integer> indexes, List<NodeId> nowFailed) {
         return new RepairRow(
                 missing,
@@ -178,7 +183,9 @@ public record RepairRow(
                 leaving);
     }
 
-    /** No command is under way any more. */
+    /**
+ * Records that the in-flight command has ended.
+ */
     public RepairRow withEnded(List<NodeId> nowFailed, long pausedUntilMs, long nextMs) {
         return new RepairRow(
                 missing,

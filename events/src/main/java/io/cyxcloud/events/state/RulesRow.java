@@ -2,5 +2,7 @@ package io.cyxcloud.events.state;
 
 import io.cyxcloud.events.bucket.BucketRules;
 
-/** The rules of a bucket as an object partition has them. */
+/**
+ * An object partition's copy of a bucket's rules.
+ */
 public record RulesRow(BucketRules rules) {}

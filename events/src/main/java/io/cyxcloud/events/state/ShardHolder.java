@@ -3,27 +3,29 @@ package io.cyxcloud.events.state;
 import io.cyxcloud.events.value.NodeId;
 
 /**
- * A shard index on a node.
- *
- * @param assigned whether the shard is to be there, as placements say
- * @param state what shard events said last
- * @param retired whether the copy that is there does not count, and is to be deleted, because
- *     another node has the shard; until the node says what became of it. Its state is {@code GONE}
+ * The state of one shard on one node.
+ * @param assigned whether a placement assigns the shard to this node
+ * @param state state according to the latest shard event
+ * @param retired whether this copy is superseded by one on another node and awaits deletion; implies state {@code GONE} and is cleared by the node's next event
  */
 public record ShardHolder(
         int index, NodeId node, boolean assigned, ShardState state, boolean retired) {
     public ShardHolder {
         if (retired && state != ShardState.GONE) {
-            throw new IllegalArgumentException("retired, and " + state);
+            throw new IllegalArgumentException("a retired copy must be GONE, but is " + state);
         }
     }
 
-    /** Of a copy that was not told to go. */
+    /**
+ * Creates a holder whose copy is not retired.
+ */
     public ShardHolder(int index, NodeId node, boolean assigned, ShardState state) {
         this(index, node, assigned, state, false);
     }
 
-    /** With the word of the node, or of whoever looked there: what was ordered before is over. */
+    /**
+ * Returns a copy with a state reported by the node or a reader. This clears a pending retirement.
+ */
     public ShardHolder withState(ShardState now) {
         return new ShardHolder(index, node, assigned, now, false);
     }
@@ -32,7 +34,9 @@ public record ShardHolder(
         return new ShardHolder(index, node, now, state, retired);
     }
 
-    /** Its copy does not count any more. */
+    /**
+ * Returns this holder with its copy retired.
+ */
     public ShardHolder asRetired() {
         return new ShardHolder(index, node, assigned, ShardState.GONE, true);
     }

@@ -1,6 +1,8 @@
 package io.cyxcloud.events.state;
 
-/** What nodes and readers said last of a shard on a node. */
+/**
+ * The state of a shard on a node, as last reported by the node or a reader.
+ */
 public enum ShardState {
     NOT_SEEN,
     STORED,

@@ -1,4 +1,6 @@
 package io.cyxcloud.events.state;
 
-/** How far the events that follow from one partition's commands are folded. */
+/**
+ * The last command of an object partition whose stream events have been folded.
+ */
 public record SourcePosition(int partition, long offset) {}

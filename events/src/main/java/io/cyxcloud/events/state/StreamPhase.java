@@ -1,11 +1,19 @@
 package io.cyxcloud.events.state;
 
-/** What is being done about a stream. */
+/**
+ * The garbage collection phase of a stream.
+ */
 public enum StreamPhase {
-    /** Needed, or it may still be. */
+    /**
+ * The stream is referenced, or may still be needed.
+ */
     KEPT,
-    /** Its shards are being deleted. */
+    /**
+ * The stream's shards are being deleted.
+ */
     RELEASED,
-    /** All are gone; remembered for a while, so that one that turns up late is deleted, too. */
+    /**
+ * All shards are deleted. The row is kept for a while so that late shards are also deleted.
+ */
     GONE
 }

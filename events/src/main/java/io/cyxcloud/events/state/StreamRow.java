@@ -5,21 +5,18 @@ import io.cyxcloud.events.value.OwnerId;
 import java.util.List;
 
 /**
- * What the log says of a stream. All times are Unix ms; 0 means none.
- *
- * @param owners who needs it now, sorted; usually one
- * @param sources how far references and releases are folded, by partition; empty while nobody ever
- *     needed it
- * @param chunkCount chunks that its owners say it has; 0 before the first
- * @param leaseEndMs until when it may be committed
- * @param placed whether a placement said so; otherwise it is a guess from an acknowledgement
- * @param checkMs when to look whether it was committed, and then whether its chunks are safe
- * @param releasedMs when an owner last let go of it
- * @param nextChunk where the walk over a released stream's chunks goes on
- * @param dueMs when to look at it next, as it stands in the index of what is due
- * @param nodes every node that its chunks' rows name, sorted, as it stands in the index from nodes
- *     to streams
- * @param tellingCount how often in a row all nodes were told to delete what is left
+ * The stored reference and garbage collection state of a stream. Times are Unix ms, and 0 means none.
+ * @param owners ids of the owners that currently reference the stream, sorted; usually one
+ * @param sources last folded reference or release from each object partition; empty if the stream was never referenced
+ * @param chunkCount number of chunks according to the owners; 0 before the first reference
+ * @param leaseEndMs deadline for committing the stream, Unix ms; 0 for no limit
+ * @param placed whether the lease end comes from a placement, as opposed to an estimate from an acknowledgement
+ * @param checkMs when to check that the stream was committed and its chunks are durable, Unix ms
+ * @param releasedMs when an owner last released the stream, Unix ms
+ * @param nextChunk index at which the scan of a released stream's chunks resumes
+ * @param dueMs time of the next evaluation, as stored in the due-time index, Unix ms
+ * @param nodes all nodes in the stream's chunk rows, sorted, as stored in the node-to-stream index
+ * @param tellingCount consecutive rounds of delete commands sent for the remaining shards
  */
 public record StreamRow(
         List<OwnerId> owners,

@@ -4,11 +4,10 @@ import io.cyxcloud.events.value.Quota;
 import java.util.List;
 
 /**
- * A user that exists.
- *
- * @param ownerId whom its buckets belong to
- * @param keys its access keys, in the order in which they were created
- * @param quota what its buckets may hold together
+ * The stored state of an existing user.
+ * @param ownerId owner id of the user's buckets
+ * @param keys the user's access keys, in creation order
+ * @param quota quota for all of the user's buckets combined
  */
 public record UserRow(
         String name,
@@ -21,7 +20,9 @@ public record UserRow(
         keys = List.copyOf(keys);
     }
 
-    /** Without a quota. */
+    /**
+ * Creates a row without a quota.
+ */
     public UserRow(
             String name,
             String displayName,

@@ -10,16 +10,24 @@ import io.cyxcloud.events.value.VersionName.NullVersion;
 public sealed interface VersionRow permits ObjectRow, MarkerRow {
     VersionId id();
 
-    /** A higher one is newer; decided in the order of the log. */
+    /**
+ * Returns the sequence number, assigned in log order. A higher number is newer.
+ */
     long sequence();
 
-    /** Whether it is S3's null version, of which a key has at most one. */
+    /**
+ * Returns whether this is S3's null version. A key has at most one.
+ */
     boolean nullVersion();
 
-    /** When it was written, Unix ms, at the gateway that took the command. */
+    /**
+ * Returns the modification time from the gateway's clock, Unix ms.
+ */
     long modifiedMs();
 
-    /** The command that wrote it. */
+    /**
+ * Returns the id of the command that wrote this row.
+ */
     CommandId lastCommand();
 
     default VersionName name() {

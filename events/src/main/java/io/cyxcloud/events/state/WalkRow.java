@@ -4,15 +4,18 @@ import io.cyxcloud.events.value.StreamId;
 import java.util.UUID;
 
 /**
- * Where the walk over what a node holds goes on.
- *
- * @param stream in the order of ids as unsigned numbers
- * @param chunk index of the next chunk in it, or {@link #NO_MORE}
+ * The position at which a scan over a node's shards resumes.
+ * @param stream current stream; streams are scanned in unsigned order of id
+ * @param chunk index of the next chunk in the stream, or {@link #NO_MORE}
  */
 public record WalkRow(StreamId stream, int chunk) {
-    /** The stream's chunks are all behind. */
+    /**
+ * The chunk index after all chunks of the stream have been scanned.
+ */
     public static final int NO_MORE = Integer.MAX_VALUE;
 
-    /** Before every stream. */
+    /**
+ * The position before the first stream.
+ */
     public static final WalkRow START = new WalkRow(new StreamId(new UUID(0, 0)), 0);
 }

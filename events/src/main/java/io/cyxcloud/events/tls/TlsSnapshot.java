@@ -24,10 +24,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The TLS files of a process at one moment, found to belong together: the key signs what the
- * certificate verifies, the revocation list is the authority's. The list is the file {@code .crl}
- * beside the authority's certificate; without it nothing is revoked. Immutable: whoever follows the
- * files asks {@link #isCurrent} now and then, which costs four calls of the kernel, and reads anew.
+ * A validated, immutable snapshot of a process's TLS files. The private key matches the certificate, and the CA signed the revocation list. The list is the {@code .crl} file next to the CA certificate; if it is absent, nothing is revoked.
+ * 
+ * <p>To follow changes, poll {@link #isCurrent}, which checks only the metadata of four files, and read a new snapshot when it returns false.
  */
 public final class TlsSnapshot {
     private final TlsFiles files;
@@ -52,9 +51,12 @@ public final class TlsSnapshot {
         this.revoked = revoked;
     }
 
-    /** Throws IOException when a file is unreadable, or they do not belong together. */
+    /**
+ * Reads and validates the files.
+ * @throws IOException if a file is unreadable or the files do not match each other
+ */
     public static TlsSnapshot read(TlsFiles files) throws IOException {
-        // Before the files: what changes while they are read is found to have changed.
+        // Take the stamps first, so that a change during the read is detected later.
         List<Object> stamps = stamps(files);
         try {
             List<X509Certificate> chain = certificates(files.certificate());
@@ -62,26 +64,34 @@ public final class TlsSnapshot {
             X509Certificate authority = certificates(files.authority()).getFirst();
             return new TlsSnapshot(files, stamps, chain, key, authority, revoked(files, authority));
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new IOException("TLS files of " + files.certificate() + ": " + e.getMessage(), e);
+            throw new IOException("cannot load the TLS files of " + files.certificate() + ": " + e.getMessage(), e);
         }
     }
 
-    /** Whether the files are still those that were read. */
+    /**
+ * Returns whether the files are unchanged since this snapshot was read.
+ */
     public boolean isCurrent() throws IOException {
         return stamps(files).equals(stamps);
     }
 
-    /** The process's own certificate. */
+    /**
+ * Returns the process's own certificate.
+ */
     public X509Certificate own() {
         return chain.getFirst();
     }
 
-    /** What it shows its peers: its own certificate, and those that follow in the file. */
+    /**
+ * Returns the chain presented to peers, starting with the process's own certificate.
+ */
     public X509Certificate[] chain() {
         return chain.toArray(X509Certificate[]::new);
     }
 
-    /** Of its own certificate. */
+    /**
+ * Returns the private key of the process's certificate.
+ */
     public PrivateKey key() {
         return key;
     }
@@ -90,12 +100,16 @@ public final class TlsSnapshot {
         return authority;
     }
 
-    /** Whether the authority had revoked the certificate; it must be one of the authority's. */
+    /**
+ * Returns whether the certificate is revoked. It must have been issued by this snapshot's CA.
+ */
     public boolean isRevoked(X509Certificate certificate) {
         return revoked.contains(certificate.getSerialNumber());
     }
 
-    /** Where the revocation list of an authority lies. */
+    /**
+ * Returns the path of the CA's revocation list.
+ */
     public static Path revocations(TlsFiles files) {
         String name = String.valueOf(files.authority().getFileName());
         int dot = name.lastIndexOf('.');

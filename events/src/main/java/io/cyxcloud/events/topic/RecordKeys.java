@@ -17,13 +17,14 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Record keys, and the partition a key belongs to. Writers name the partition themselves, so that
- * every client, whatever its partitioner, agrees with the readers.
+ * Builds record keys and maps them to partitions. Writers set the partition explicitly, so the mapping does not depend on a client's partitioner.
  */
 public final class RecordKeys {
     private RecordKeys() {}
 
-    /** 16 bytes: SHA-256 of the bucket id and the key in UTF-8, cut. */
+    /**
+ * Returns the first 16 bytes of the SHA-256 of the bucket id and the UTF-8 key.
+ */
     public static byte[] ofObject(BucketId bucket, String key) {
         try {
             MessageDigest sha = MessageDigest.getInstance("SHA-256");
@@ -63,7 +64,9 @@ public final class RecordKeys {
         };
     }
 
-    /** The partition of a record key: its last 4 bytes, unsigned, modulo the count. */
+    /**
+ * Returns the partition of a record key: its last 4 bytes, unsigned, modulo the partition count.
+ */
     public static int partition(byte[] key, int partitionCount) {
         // the last bytes of an id are random in every UUID version, the first are not
         int tail = 0;

@@ -1,28 +1,33 @@
 package io.cyxcloud.events.topic;
 
 /**
- * A topic of the catalogue.
- *
- * @param name on the broker
- * @param about what is in it, for people
- * @param valueType the sealed type or record of its values; {@code EventSerde} encodes it
- * @param spread how many partitions it has, relative to the configured counts
- * @param kept how long records stay
+ * An entry of the topic catalogue.
+ * @param name topic name on the broker
+ * @param about human-readable description of the contents
+ * @param valueType the sealed type or record of the values, which {@code EventSerde} encodes
+ * @param spread partitioning scheme, which selects one of the configured partition counts
+ * @param kept how long records are retained
  */
 public record Topic<T>(String name, String about, Class<T> valueType, Spread spread, Kept kept) {
     /** How a topic is partitioned. */
     public enum Spread {
-        /** One partition: a total order is what it is for. */
+        /**
+ * A single partition, which gives a total order.
+ */
         ONE,
         /** By object key. */
         OBJECTS,
         /** By stream id. */
         CHUNKS,
-        /** By node id; as many as by stream id. */
+        /**
+ * By node id, with the same partition count as {@link #CHUNKS}.
+ */
         NODES
     }
 
-    /** How long records stay. */
+    /**
+ * How long records are retained.
+ */
     public enum Kept {
         FOREVER,
         DAYS

@@ -32,14 +32,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The topic catalogue: every topic there is. Those of one spread that are read together
- * (placements, shard events, stream events) have the same partition count and the same key.
+ * The catalogue of all topics. Topics that are read together (placements, shard events and stream events) are co-partitioned.
  */
 public final class Topics {
     /**
-     * What a topic takes at once, and Kafka Streams' own too: an object of 10,000 parts is up to
-     * 1.6 MB, as an event and as a row. Kafka's default is 1 MiB.
-     */
+ * Maximum record size, also for Kafka Streams' internal topics. An object with 10,000 parts takes up to 1.6 MB as an event or a row, and Kafka's default is 1 MiB.
+ */
     public static final int RECORD_BYTES_MAX = 2 << 20;
 
     public static final Topic<BucketCommand> BUCKET_COMMANDS =
@@ -59,21 +57,21 @@ public final class Topics {
     public static final Topic<ObjectCommand> OBJECT_COMMANDS =
             new Topic<>(
                     "cyx.object-commands",
-                    "commit, delete, multipart, seal",
+                    "commit, delete, multipart and fence commands",
                     ObjectCommand.class,
                     Spread.OBJECTS,
                     Kept.FOREVER);
     public static final Topic<ObjectEvent> OBJECT_EVENTS =
             new Topic<>(
                     "cyx.object-events",
-                    "objects and uploads as decided",
+                    "changes to objects and uploads",
                     ObjectEvent.class,
                     Spread.OBJECTS,
                     Kept.FOREVER);
     public static final Topic<PlacementEvent> PLACEMENTS =
             new Topic<>(
                     "cyx.placements",
-                    "the nodes each chunk's shards are sent to, and moved to",
+                    "shard assignments and moves",
                     PlacementEvent.class,
                     Spread.CHUNKS,
                     Kept.FOREVER);
@@ -94,7 +92,7 @@ public final class Topics {
     public static final Topic<StreamEvent> STREAM_EVENTS =
             new Topic<>(
                     "cyx.stream-events",
-                    "streams that objects need and let go, and how far that is told",
+                    "stream references, releases and watermarks",
                     StreamEvent.class,
                     Spread.CHUNKS,
                     Kept.FOREVER);
@@ -108,28 +106,28 @@ public final class Topics {
     public static final Topic<Heartbeat> HEARTBEATS =
             new Topic<>(
                     "cyx.heartbeats",
-                    "one a node and second",
+                    "one heartbeat per node per second",
                     Heartbeat.class,
                     Spread.ONE,
                     Kept.DAYS);
     public static final Topic<MembershipCommand> MEMBERSHIP_COMMANDS =
             new Topic<>(
                     "cyx.membership-commands",
-                    "nodes to drain, maintain, remove; what those that drain still hold",
+                    "drain, maintenance and removal commands; drain progress",
                     MembershipCommand.class,
                     Spread.ONE,
                     Kept.DAYS);
     public static final Topic<NodeEvent> NODE_EVENTS =
             new Topic<>(
                     "cyx.node-events",
-                    "nodes joined, suspected, failed, returned, draining, offline; orders answered",
+                    "nodes joined, suspected, failed, returned, draining, offline; command outcomes",
                     NodeEvent.class,
                     Spread.ONE,
                     Kept.FOREVER);
     public static final Topic<ClusterMap> CLUSTER_MAP =
             new Topic<>(
                     "cyx.cluster-map",
-                    "the folded map, one record an epoch",
+                    "the cluster map, one record per epoch",
                     ClusterMap.class,
                     Spread.ONE,
                     Kept.FOREVER);
@@ -143,7 +141,7 @@ public final class Topics {
     public static final Topic<RepairEvent> REPAIR_EVENTS =
             new Topic<>(
                     "cyx.repair-events",
-                    "how repairs ended",
+                    "repair outcomes",
                     RepairEvent.class,
                     Spread.CHUNKS,
                     Kept.FOREVER);
@@ -158,7 +156,7 @@ public final class Topics {
     public static final Topic<IdentityEvent> IDENTITY_EVENTS =
             new Topic<>(
                     "cyx.identity-events",
-                    "users, groups, roles, policies; access keys, secrets sealed",
+                    "users, groups, roles, policies, and access keys with encrypted secrets",
                     IdentityEvent.class,
                     Spread.ONE,
                     Kept.FOREVER);
@@ -166,7 +164,7 @@ public final class Topics {
     public static final Topic<ObjectNotification> NOTIFICATIONS =
             new Topic<>(
                     "cyx.notifications",
-                    "what buckets tell others of their objects",
+                    "S3 event notifications",
                     ObjectNotification.class,
                     Spread.OBJECTS,
                     Kept.FOREVER);
@@ -174,7 +172,7 @@ public final class Topics {
     public static final Topic<AccessRecord> ACCESS_LOG =
             new Topic<>(
                     "cyx.access-log",
-                    "what clients asked of gateways, one record a request",
+                    "gateway access log, one record per request",
                     AccessRecord.class,
                     Spread.OBJECTS,
                     Kept.DAYS);
@@ -182,7 +180,7 @@ public final class Topics {
     public static final Topic<UsageEvent> USAGE_EVENTS =
             new Topic<>(
                     "cyx.usage-events",
-                    "what tenants used and nodes did, a statement a day",
+                    "daily usage statements for tenants and nodes",
                     UsageEvent.class,
                     Spread.ONE,
                     Kept.FOREVER);
@@ -190,7 +188,7 @@ public final class Topics {
     public static final Topic<SettlementEvent> SETTLEMENT_EVENTS =
             new Topic<>(
                     "cyx.settlement-events",
-                    "what node operators are paid, and by which payments",
+                    "payouts to node operators and their payments",
                     SettlementEvent.class,
                     Spread.ONE,
                     Kept.FOREVER);
@@ -198,7 +196,7 @@ public final class Topics {
     public static final Topic<SchemaAdded> SCHEMAS =
             new Topic<>(
                     "cyx.schemas",
-                    "by which schemas records may be written, for software that lacks them",
+                    "record schemas, for software that does not bundle them",
                     SchemaAdded.class,
                     Spread.ONE,
                     Kept.FOREVER);
@@ -246,7 +244,9 @@ public final class Topics {
                     QUARANTINE,
                     LOG_INTEGRITY);
 
-    /** Those with so many records that they are shown only to who asks for them. */
+    /**
+ * High-volume topics, which tools show only on request.
+ */
     public static final Set<Topic<?>> LOUD = Set.of(HEARTBEATS, ACCESS_LOG);
 
     /**
@@ -284,10 +284,8 @@ public final class Topics {
                     .collect(Collectors.toUnmodifiableSet());
 
     /**
-     * Whether positions in the topic of this name are kept elsewhere: in rows and events that
-     * follow from it, in reads as of a position. No transaction writes to such a topic, so every
-     * offset is a record.
-     */
+ * Returns whether offsets of the named topic are referenced elsewhere: in derived rows and events, or by reads as of a position. Such a topic is not transactional, so every offset has a record.
+ */
     public static boolean isPositioned(String topic) {
         return POSITIONED.contains(topic);
     }

@@ -7,11 +7,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The trace of the request that a thread works for, where somebody wants to see it; most requests
- * have none. Between processes it travels as W3C's {@code traceparent}.
- *
+ * The trace of the request that a thread is working on. Most requests are not traced. The context propagates between processes as a W3C {@code traceparent}.
  * @param traceId 32 hex digits
- * @param spanId 16 hex digits: of the request as a whole
+ * @param spanId id of the span for the entire request, 16 hex digits
  */
 public record TraceContext(String traceId, String spanId) {
     /** Length of {@link #text}. */
@@ -20,16 +18,19 @@ public record TraceContext(String traceId, String spanId) {
     private static final Pattern TEXT = Pattern.compile("00-([0-9a-f]{32})-([0-9a-f]{16})-01");
 
     /**
-     * Threads share it with those that they start. It is emptied when the request ends, because
-     * event loops that were started for it live on.
-     */
+ * Shared with child threads. The reference is cleared when the request ends, because event loops that were started during the request outlive it.
+ */
     private static final InheritableThreadLocal<@Nullable AtomicReference<@Nullable TraceContext>>
             CURRENT = new InheritableThreadLocal<>();
 
-    /** Where nobody ever wants to see one, threads get no place for it. */
+    /**
+ * Avoids allocating thread-local entries in a process that never traces.
+ */
     private static volatile boolean anyBegan;
 
-    /** Null when nobody looks on. */
+    /**
+ * Returns the current thread's context, or null if its request is not traced.
+ */
     public static @Nullable TraceContext current() {
         AtomicReference<@Nullable TraceContext> shared = shared();
         return shared == null ? null : shared.get();
@@ -40,9 +41,8 @@ public record TraceContext(String traceId, String spanId) {
     }
 
     /**
-     * This thread, and those that it starts, work for it until {@link #end}; null: for nothing that
-     * somebody wants to see.
-     */
+ * Sets the context of this thread and of the threads that it starts, until {@link #end}. Null means that the request is not traced.
+ */
     public static void begin(@Nullable TraceContext context) {
         if (context == null) {
             CURRENT.remove();
@@ -52,7 +52,9 @@ public record TraceContext(String traceId, String spanId) {
         }
     }
 
-    /** What this thread has begun, if anything, is over for all. */
+    /**
+ * Ends the current context, if any, for all threads that share it.
+ */
     public static void end() {
         AtomicReference<@Nullable TraceContext> shared = shared();
         if (shared != null) {
@@ -61,7 +63,9 @@ public record TraceContext(String traceId, String spanId) {
         }
     }
 
-    /** Does one thing for a request, in a thread that does others as well. */
+    /**
+ * Runs {@code work} in the given context, then restores the thread's previous context.
+ */
     public static <T extends @Nullable Object> T within(
             @Nullable TraceContext context, Supplier<T> work) {
         AtomicReference<@Nullable TraceContext> before = shared();
@@ -76,7 +80,9 @@ public record TraceContext(String traceId, String spanId) {
         }
     }
 
-    /** The same for what has no result. */
+    /**
+ * Runs {@code work} in the given context, then restores the thread's previous context.
+ */
     public static void within(@Nullable TraceContext context, Runnable work) {
         var _ =
                 TraceContext.<@Nullable Void>within(
@@ -87,12 +93,16 @@ public record TraceContext(String traceId, String spanId) {
                         });
     }
 
-    /** As it travels. */
+    /**
+ * Returns the {@code traceparent} value.
+ */
     public String text() {
         return "00-" + traceId + "-" + spanId + "-01";
     }
 
-    /** Reads {@link #text}; null when it is something else. */
+    /**
+ * Parses the format of {@link #text}. Returns null for any other input.
+ */
     public static @Nullable TraceContext parse(@Nullable String text) {
         Matcher matcher = TEXT.matcher(text == null ? "" : text);
         return matcher.matches() ? new TraceContext(matcher.group(1), matcher.group(2)) : null;

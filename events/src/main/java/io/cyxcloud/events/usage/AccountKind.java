@@ -1,8 +1,12 @@
 package io.cyxcloud.events.usage;
 
-/** Whose usage is counted. */
+/**
+ * The kind of account that usage is recorded for: a tenant (bucket owner) or a storage node.
+ */
 public enum AccountKind {
-    /** Who owns buckets. */
+    /**
+ * A bucket owner.
+ */
     TENANT,
     /** A storage node. */
     NODE

@@ -1,13 +1,11 @@
 package io.cyxcloud.events.usage;
 
 /**
- * What an account used in a day, or what a node did.
- *
- * @param account owner id of a tenant, id of a node
- * @param byteHours bytes stored times hours, rounded down: a tenant's as clients wrote them, a
- *     node's as shards
- * @param requestCount requests of S3 that succeeded, reads of a node by gateways
- * @param egressBytes that they were answered with
+ * One day's usage by a tenant, or one day's service by a node.
+ * @param account owner id of the tenant, or node id
+ * @param byteHours stored bytes times hours, rounded down; object bytes for a tenant, shard bytes for a node
+ * @param requestCount successful S3 requests for a tenant, gateway reads for a node
+ * @param egressBytes bytes returned by those requests
  */
 public record AccountUsage(
         AccountKind kind, String account, long byteHours, long requestCount, long egressBytes) {}

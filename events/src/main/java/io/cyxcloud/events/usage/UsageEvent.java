@@ -4,23 +4,29 @@ import io.cyxcloud.events.value.CommandId;
 import java.util.List;
 import java.util.Map;
 
-/** Events of {@code cyx.usage-events}: a day's statement, line by line, and its end. */
+/**
+ * Events of {@code cyx.usage-events}: the lines of a daily usage statement, followed by its closing event.
+ */
 public sealed interface UsageEvent {
-    /** Names the closing. */
+    /**
+ * Returns the id of the attempt to close the day.
+ */
     CommandId commandId();
 
     Day day();
 
-    /** Holds once the day is closed by the same command. */
+    /**
+ * One line of a statement. It takes effect once the day is closed with the same command id.
+ */
     record UsageStated(CommandId commandId, Day day, AccountUsage usage) implements UsageEvent {}
 
     /**
-     * The statement is complete. The first one of a day holds, any other has no effect.
-     *
-     * @param lineCount lines that it has
-     * @param ends how far each topic was read, by partition: whoever reads as far gets the same
-     * @param atMs Unix ms
-     */
+ * The day's usage statement is complete. Only the first such event for a day takes effect.
+ * @param commandId id of the attempt to close the day, shared by the statement's lines
+ * @param lineCount number of lines in the statement
+ * @param ends end offsets read for each topic, by partition; reading to the same offsets reproduces the statement
+ * @param atMs time of the closing, Unix ms
+ */
     record DayClosed(
             CommandId commandId, Day day, int lineCount, Map<String, List<Long>> ends, long atMs)
             implements UsageEvent {

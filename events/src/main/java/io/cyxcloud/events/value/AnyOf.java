@@ -4,8 +4,7 @@ import java.util.BitSet;
 import java.util.Optional;
 
 /**
- * Any k of the k + m shards give all: Reed-Solomon.
- *
+ * The Reed-Solomon code family: any k of the k + m shards can reconstruct the rest.
  * @param dataShards k
  * @param parityShards m
  */

@@ -2,7 +2,9 @@ package io.cyxcloud.events.value;
 
 import java.util.UUID;
 
-/** Names a bucket for its life; a bucket made again under the same name has another. */
+/**
+ * Identifies a bucket for its lifetime. A bucket re-created under the same name gets a new id.
+ */
 public record BucketId(UUID value) {
     public static BucketId parse(String text) {
         return new BucketId(UUID.fromString(text));

@@ -17,7 +17,9 @@ public final class Bytes {
         return new Bytes(source.clone());
     }
 
-    /** The bytes between position and limit; the buffer's position is left alone. */
+    /**
+ * Copies the bytes between position and limit, without changing the buffer's position.
+ */
     public static Bytes copyOf(ByteBuffer source) {
         byte[] copy = new byte[source.remaining()];
         source.duplicate().get(copy);
@@ -36,7 +38,9 @@ public final class Bytes {
         return content.clone();
     }
 
-    /** A read-only view, without a copy. */
+    /**
+ * Returns a read-only view without copying.
+ */
     public ByteBuffer toBuffer() {
         return ByteBuffer.wrap(content).asReadOnlyBuffer();
     }
@@ -55,7 +59,9 @@ public final class Bytes {
         return Arrays.hashCode(content);
     }
 
-    /** Hex, shortened past 32 bytes: contents may be large. */
+    /**
+ * Returns the bytes in hex, abbreviated if there are more than 32.
+ */
     @Override
     public String toString() {
         return content.length <= 32

@@ -1,6 +1,8 @@
 package io.cyxcloud.events.value;
 
-/** The unit of erasure coding: chunk {@code index} (from 0) of a stream. */
+/**
+ * Identifies a chunk, the unit of erasure coding, by its stream and zero-based index.
+ */
 public record ChunkId(StreamId stream, int index) {
     public ChunkId {
         if (index < 0) {

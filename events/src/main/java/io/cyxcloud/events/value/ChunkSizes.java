@@ -1,19 +1,20 @@
 package io.cyxcloud.events.value;
 
 /**
- * Plaintext bytes of the chunks of a stream, the last one aside: all alike, or, where nobody knew
- * how long the stream would be, doubling every {@link #CHUNKS_PER_SIZE} chunks up to a largest.
- *
+ * The plaintext sizes of a stream's chunks, except the last. Sizes are uniform if the stream's length was known in advance. Otherwise they double every {@link #CHUNKS_PER_SIZE} chunks, up to a maximum.
+ * 
  * <pre>
  * chunk      | 0 .. 63 | 64 .. 127 | 128 .. 191 | 192 ...
  * bytes      |  first  | 2 * first | 4 * first  | largest     (first = largest / 8)
  * </pre>
- *
- * @param firstBytes of the first chunks; 0 when the stream is empty
- * @param largestBytes {@code firstBytes} when all are alike, otherwise that times a power of two
+ * 
+ * @param firstBytes size of the first chunks; 0 if the stream is empty
+ * @param largestBytes {@code firstBytes} for uniform sizes, otherwise that times a power of two
  */
 public record ChunkSizes(int firstBytes, int largestBytes) {
-    /** Chunks after which the size doubles. */
+    /**
+ * Number of chunks after which the size doubles.
+ */
     public static final int CHUNKS_PER_SIZE = 64;
 
     public ChunkSizes {
@@ -32,12 +33,16 @@ public record ChunkSizes(int firstBytes, int largestBytes) {
         return new ChunkSizes(bytes, bytes);
     }
 
-    /** Bytes of chunk {@code index}, unless it is the last. */
+    /**
+ * Returns the size of a chunk that is not the last one.
+ */
     public int sizeBytes(long index) {
         return firstBytes << Math.min(doublings(), index / CHUNKS_PER_SIZE);
     }
 
-    /** Where chunk {@code index} begins in the stream. */
+    /**
+ * Returns the offset of a chunk within the stream.
+ */
     public long startBytes(long index) {
         long start = 0;
         long left = index;
@@ -49,7 +54,9 @@ public record ChunkSizes(int firstBytes, int largestBytes) {
         return start + left * largestBytes;
     }
 
-    /** The chunk that byte {@code offset} of a stream that is not empty is in. */
+    /**
+ * Returns the index of the chunk that contains a byte offset. The stream must not be empty.
+ */
     public long indexOf(long offset) {
         long index = 0;
         long left = offset;
@@ -64,7 +71,9 @@ public record ChunkSizes(int firstBytes, int largestBytes) {
         return index + left / largestBytes;
     }
 
-    /** Chunks of a stream of so many bytes. */
+    /**
+ * Returns the number of chunks in a stream of the given length.
+ */
     public long count(long lengthBytes) {
         return lengthBytes == 0 ? 0 : indexOf(lengthBytes - 1) + 1;
     }

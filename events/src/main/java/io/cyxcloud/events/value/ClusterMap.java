@@ -4,9 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The folded list of nodes, sorted by id; every change has a new epoch.
- *
- * @param rebalancePaused whether an operator ordered that no shard is moved to balance nodes
+ * The nodes of the cluster, sorted by id. Every change creates a new epoch.
+ * @param rebalancePaused whether an operator has paused rebalancing
  */
 public record ClusterMap(long epoch, List<NodeInfo> nodes, boolean rebalancePaused) {
     public static final ClusterMap EMPTY = new ClusterMap(0, List.of());
@@ -20,7 +19,9 @@ public record ClusterMap(long epoch, List<NodeInfo> nodes, boolean rebalancePaus
         }
     }
 
-    /** While shards are moved as need be. */
+    /**
+ * Creates a map in which rebalancing is not paused.
+ */
     public ClusterMap(long epoch, List<NodeInfo> nodes) {
         this(epoch, nodes, false);
     }
@@ -29,7 +30,9 @@ public record ClusterMap(long epoch, List<NodeInfo> nodes, boolean rebalancePaus
         return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
     }
 
-    /** Nodes that serve reads and deletes but have no space for new shards. */
+    /**
+ * Returns the number of nodes that serve reads and deletes but have no space for new shards.
+ */
     public int fullCount() {
         return (int) nodes.stream().filter(NodeInfo::full).count();
     }

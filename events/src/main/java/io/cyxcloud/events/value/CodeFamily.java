@@ -4,38 +4,42 @@ import java.util.BitSet;
 import java.util.Optional;
 
 /**
- * Which shards a code gives of which others. That follows from the code's shape alone, because the
- * codes used here decode whatever a code of their shape can decode. Sets are of shard indexes, from
- * 0 to {@link #totalShards()} - 1, data shards first; none is changed.
+ * Determines which shards an erasure code can reconstruct from which others. This depends only on the code's parameters, because all codes used here are maximally recoverable. Sets contain shard indexes from 0 to {@link #totalShards()} - 1, data shards first. No method modifies its arguments.
  */
 public sealed interface CodeFamily permits AnyOf, LocalGroups {
-    /** k: those that hold data. */
+    /**
+ * Returns k, the number of data shards.
+ */
     int dataShards();
 
     int totalShards();
 
-    /** Whether these shards give all the others. */
+    /**
+ * Returns whether these shards can reconstruct all others.
+ */
     boolean isDecodable(BitSet shards);
 
     /**
-     * How many of these shards may go, whichever they are, while the rest still gives all of them;
-     * -1 when not even all of these do.
-     */
+ * Returns how many of these shards can be lost, in the worst case, with the chunk still decodable. Returns -1 if it is already undecodable.
+ */
     int lossesSurvived(BitSet shards);
 
-    /** The same while every shard is there. */
+    /**
+ * Returns how many losses a fully redundant chunk tolerates in the worst case.
+ */
     int lossesSurvived();
 
     /**
-     * The shards that one is rebuilt of: as few as possible besides those that are held already.
-     *
-     * @param lost what is to be rebuilt; never among its own sources
-     * @param held shards whose bytes are there
-     * @param available shards that can be read
-     * @return some of both; empty when they do not give it
-     */
+ * Selects the source shards for rebuilding a shard, minimizing additional reads.
+ * @param lost the shard to rebuild; never one of its own sources
+ * @param held shards that have already been read
+ * @param available shards that can be read
+ * @return a subset of the held and available shards; empty if they cannot rebuild the shard
+ */
     Optional<BitSet> sources(int lost, BitSet held, BitSet available);
 
-    /** Its usual name, such as {@code RS(10,4)}. */
+    /**
+ * Returns the conventional name, such as {@code RS(10,4)}.
+ */
     String label();
 }

@@ -2,7 +2,9 @@ package io.cyxcloud.events.value;
 
 import java.util.UUID;
 
-/** Names a command; a retry carries the same id and has no second effect. */
+/**
+ * Identifies a command. A retry carries the same id and has no further effect.
+ */
 public record CommandId(UUID value) {
     public static CommandId parse(String text) {
         return new CommandId(UUID.fromString(text));

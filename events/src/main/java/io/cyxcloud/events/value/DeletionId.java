@@ -2,7 +2,9 @@ package io.cyxcloud.events.value;
 
 import java.util.UUID;
 
-/** Names one attempt to delete a bucket; it fences attempts that came before. */
+/**
+ * Identifies one attempt to delete a bucket. It fences earlier attempts.
+ */
 public record DeletionId(UUID value) {
     public static DeletionId parse(String text) {
         return new DeletionId(UUID.fromString(text));

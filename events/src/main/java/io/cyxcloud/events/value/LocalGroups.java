@@ -5,22 +5,18 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * A local reconstruction code: the data shards are in equal groups, each with a parity shard of its
- * own, and some parity shards are over all data.
- *
+ * A local reconstruction code (LRC). The data shards form equal groups with one local parity shard each, and global parity shards cover all data.
+ * 
  * <pre>
- * index   0 .. k-1        k .. k+g-1          k+g .. k+g+r-1
- *         data, by group  a parity a group    global parities
+ * index   0 .. k-1        k .. k+g-1            k+g .. k+g+r-1
+ *         data, by group  one parity per group  global parities
  * </pre>
- *
- * What is asked here holds of a maximally recoverable code, which decodes every pattern of losses
- * that some code of this shape decodes (Gopalan, Huang, Jenkins, Yekhanin: Explicit Maximally
- * Recoverable Codes with Locality, 2014): each group makes up for one loss, and the global parities
- * that are left for one more each, in whatever group.
- *
+ * 
+ * <p>The results assume a maximally recoverable code, which decodes every loss pattern that any code with these parameters can decode (Gopalan, Huang, Jenkins, Yekhanin: Explicit Maximally Recoverable Codes with Locality, 2014). Each group recovers one loss, and each available global parity recovers one more in any group.
+ * 
  * @param dataShards k
  * @param groupCount g
- * @param globalParities r; less than a group has data shards
+ * @param globalParities r; less than the number of data shards in a group
  */
 public record LocalGroups(int dataShards, int groupCount, int globalParities)
         implements CodeFamily {
@@ -30,8 +26,7 @@ public record LocalGroups(int dataShards, int groupCount, int globalParities)
                 || globalParities < 1
                 || dataShards / groupCount <= globalParities) {
             throw new IllegalArgumentException(
-                    "no local reconstruction code: "
-                            + label(dataShards, groupCount, globalParities));
+                    "invalid local reconstruction code: " + label(dataShards, groupCount, globalParities));
         }
     }
 
@@ -40,7 +35,9 @@ public record LocalGroups(int dataShards, int groupCount, int globalParities)
         return dataShards + groupCount + globalParities;
     }
 
-    /** Data shards in a group: as many as rebuild one shard that is lost alone in its group. */
+    /**
+ * Returns the data shards per group, which is also the number of reads to rebuild a group's only lost shard.
+ */
     public int groupSize() {
         return dataShards / groupCount;
     }
@@ -51,10 +48,8 @@ public record LocalGroups(int dataShards, int groupCount, int globalParities)
     }
 
     /**
-     * Every further loss takes a global parity, its own or one that makes up for it; only in a
-     * group that is whole the first takes none. The worst is therefore a group that lost something
-     * already or, when all are whole, one whose first loss is free.
-     */
+ * Each further loss uses up a global parity, except the first loss in an intact group. The worst case therefore hits a group that already has a loss. If all groups are intact, one loss is free.
+ */
     @Override
     public int lossesSurvived(BitSet shards) {
         int spare = spareGlobals(shards);
@@ -68,7 +63,9 @@ public record LocalGroups(int dataShards, int groupCount, int globalParities)
         return globalParities + 1;
     }
 
-    /** The rest of its group where that is there, otherwise k shards that are independent. */
+    /**
+ * Selects the rest of the shard's group if it is available, and otherwise k independent shards.
+ */
     @Override
     public Optional<BitSet> sources(int lost, BitSet held, BitSet available) {
         BitSet others = (BitSet) held.clone();
@@ -85,7 +82,9 @@ public record LocalGroups(int dataShards, int groupCount, int globalParities)
         return containsAll(others, local) && fewer ? Optional.of(local) : independent;
     }
 
-    /** k shards that give all, of those held as many as possible; empty when there are not k. */
+    /**
+ * Selects k independent shards, preferring held ones. Returns empty if there are fewer than k.
+ */
     private Optional<BitSet> independent(int lost, BitSet held, BitSet available) {
         BitSet chosen = new BitSet();
         addIndependent(chosen, held, lost);
@@ -103,7 +102,9 @@ public record LocalGroups(int dataShards, int groupCount, int globalParities)
         }
     }
 
-    /** Global parities that are not needed to make up for what these shards lack; or below 0. */
+    /**
+ * Returns the global parities that remain after recovering the absent shards; negative if there are too few.
+ */
     private int spareGlobals(BitSet shards) {
         int needed =
                 IntStream.range(0, groupCount)
@@ -119,7 +120,9 @@ public record LocalGroups(int dataShards, int groupCount, int globalParities)
         return lost.cardinality();
     }
 
-    /** The data shards of a group and its parity. */
+    /**
+ * Returns the data shards and the local parity of a group.
+ */
     private BitSet group(int group) {
         BitSet members = new BitSet();
         members.set(group * groupSize(), (group + 1) * groupSize());

@@ -1,6 +1,8 @@
 package io.cyxcloud.events.value;
 
-/** Where a node's shard protocol is reached. */
+/**
+ * The address of a node's shard protocol server.
+ */
 public record NodeEndpoint(String host, int port) {
     public NodeEndpoint {
         if (port < 1 || port > 65_535) {

@@ -6,24 +6,36 @@ public enum NodeHealth {
     DEGRADED,
     SUSPECTED,
     FAILED,
-    /** It answers, and its shards are copied elsewhere: an operator's order. */
+    /**
+ * An operator is draining the node. It responds, and its shards are being copied elsewhere.
+ */
     DRAINING,
-    /** Nothing depends on it, whether it answers or not. */
+    /**
+ * No shard depends on the node, which may or may not respond.
+ */
     OFFLINE,
-    /** It answers, and may go silent for a while: an operator's order. */
+    /**
+ * An operator put the node into maintenance. It responds but may become unreachable for a while.
+ */
     MAINTENANCE;
 
-    /** Whether new shards may go there. */
+    /**
+ * Returns whether new shards may be placed on the node.
+ */
     public boolean takesShards() {
         return this == HEALTHY;
     }
 
-    /** Whether shards there count as left. */
+    /**
+ * Returns whether the node's shards count as available.
+ */
     public boolean keepsShards() {
         return this != FAILED && this != OFFLINE;
     }
 
-    /** Whether a read there is likely to be answered. */
+    /**
+ * Returns whether the node is likely to respond to a read.
+ */
     public boolean answers() {
         return switch (this) {
             case HEALTHY, DEGRADED, DRAINING, MAINTENANCE -> true;

@@ -1,10 +1,14 @@
 package io.cyxcloud.events.value;
 
-/** Names a storage node: 1 to 63 of {@code a-z 0-9 -}, as in a DNS label. */
+/**
+ * Identifies a storage node: 1 to 63 characters of {@code a-z 0-9 -}, as in a DNS label.
+ */
 public record NodeId(String value) implements Comparable<NodeId> {
     private static final int LENGTH_MAX = 63;
 
-    /** Stands for all nodes where an order or an event concerns the cluster. */
+    /**
+ * The placeholder id in commands and events that apply to the whole cluster.
+ */
     public static final NodeId EVERY = new NodeId("every-node");
 
     public NodeId {
@@ -14,7 +18,9 @@ public record NodeId(String value) implements Comparable<NodeId> {
         }
     }
 
-    /** Without a pattern: every event that is read makes some. */
+    /**
+ * Validates without a regular expression, because decoding events creates many node ids.
+ */
     private static boolean isAllowed(String value) {
         int length = value.length();
         if (length == 0 || length > LENGTH_MAX) {

@@ -3,11 +3,10 @@ package io.cyxcloud.events.value;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node as the cluster map has it.
- *
- * @param health what is observed of it, under its order
- * @param order what an operator has ordered; null for nothing
- * @param full whether it is degraded and has no space for shards; it serves reads and deletes
+ * A node's entry in the cluster map.
+ * @param health observed health, combined with the admin state
+ * @param order admin state set by an operator; null if none
+ * @param full whether the node is degraded and has no space for new shards; it still serves reads and deletes
  */
 public record NodeInfo(
         NodeId id,
@@ -17,7 +16,9 @@ public record NodeInfo(
         NodeHealth health,
         @Nullable NodeOrder order,
         boolean full) {
-    /** For a node that has space. */
+    /**
+ * Creates an entry for a node that is not full.
+ */
     public NodeInfo(
             NodeId id,
             NodeLocation location,
@@ -28,7 +29,9 @@ public record NodeInfo(
         this(id, location, endpoint, capacityBytes, health, order, false);
     }
 
-    /** Of a node that nothing was ordered about. */
+    /**
+ * Creates an entry without an admin state.
+ */
     public NodeInfo(
             NodeId id,
             NodeLocation location,
@@ -38,17 +41,23 @@ public record NodeInfo(
         this(id, location, endpoint, capacityBytes, health, null);
     }
 
-    /** Whether an order of this kind holds. */
+    /**
+ * Returns whether the node is in the given admin state.
+ */
     public boolean isUnder(OrderKind kind) {
         return order != null && order.kind() == kind;
     }
 
-    /** The node that gets its shards while they are to be copied elsewhere; null for none. */
+    /**
+ * Returns the node that receives this node's shards during a drain, or null if there is none.
+ */
     public @Nullable NodeId successor() {
         return order != null && isLeaving() ? order.successor() : null;
     }
 
-    /** Whether its shards are to be copied elsewhere, and it does not take any. */
+    /**
+ * Returns whether the node is being drained, regardless of its observed health.
+ */
     public boolean isLeaving() {
         return isUnder(OrderKind.DRAIN);
     }

@@ -1,6 +1,8 @@
 package io.cyxcloud.events.value;
 
-/** Where a node stands; failures are expected to be correlated within a rack and a datacenter. */
+/**
+ * The physical location of a node. Failures are assumed to be correlated within a rack and within a datacenter.
+ */
 public record NodeLocation(String datacenter, String rack) {
     @Override
     public String toString() {

@@ -3,22 +3,23 @@ package io.cyxcloud.events.value;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator's order that holds for a node, beside what is observed of it.
- *
- * @param epoch of the cluster map that first had it
- * @param atMs when it was taken, by the clock of membership, Unix ms
- * @param untilMs when it ends by itself, Unix ms; 0: not
- * @param successor the node that gets its shards; null: placement chooses
+ * The administrative state that an operator set for a node, independent of its observed health.
+ * @param epoch first cluster map epoch with this state
+ * @param atMs when the state was set, by the membership clock, Unix ms
+ * @param untilMs when the state expires, Unix ms; 0 for never
+ * @param successor node that receives the shards; null to let placement choose
  */
 public record NodeOrder(
         OrderKind kind, long epoch, long atMs, long untilMs, @Nullable NodeId successor) {
     public NodeOrder {
         if ((kind == OrderKind.MAINTENANCE) != (untilMs > 0)) {
-            throw new IllegalArgumentException(kind + " until " + untilMs);
+            throw new IllegalArgumentException("invalid end time " + untilMs + " for admin state " + kind);
         }
     }
 
-    /** Without a successor. */
+    /**
+ * Creates a state without a successor.
+ */
     public NodeOrder(OrderKind kind, long epoch, long atMs, long untilMs) {
         this(kind, epoch, atMs, untilMs, null);
     }

@@ -1,13 +1,23 @@
 package io.cyxcloud.events.value;
 
-/** What an operator can order of a node, and what has become of it. */
+/**
+ * The administrative states of a node.
+ */
 public enum OrderKind {
-    /** Take no shards, and have those that are there copied elsewhere. */
+    /**
+ * The node accepts no new shards, and its shards are being copied elsewhere.
+ */
     DRAIN,
-    /** Drained: nothing depends on the node. */
+    /**
+ * The drain finished, and no shard depends on the node.
+ */
     OFFLINE,
-    /** Not a member any more: as offline, and not shown; a heartbeat makes it a new member. */
+    /**
+ * The node is treated as offline and hidden. A heartbeat makes it a new member.
+ */
     REMOVED,
-    /** Take no shards; silence is expected until a time. */
+    /**
+ * The node accepts no new shards and may be unreachable until a deadline.
+ */
     MAINTENANCE
 }

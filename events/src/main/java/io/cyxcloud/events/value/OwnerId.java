@@ -3,8 +3,7 @@ package io.cyxcloud.events.value;
 import java.util.UUID;
 
 /**
- * Who needs a stream: an object's version, or a multipart upload together with the object that was
- * made of it.
+ * Identifies the holder of a stream reference: an object version, or a multipart upload together with the object created from it.
  */
 public record OwnerId(UUID value) {
     public static OwnerId of(VersionId version) {

@@ -4,20 +4,18 @@ import java.util.BitSet;
 import java.util.Collection;
 
 /**
- * A code and its quorum numbers.
- *
- * @param dataShards k: shards that hold data
- * @param parityShards m: all others
- * @param writeQuorum shards that are durable before a write counts; whichever they are, they
- *     survive the loss of one more: at least k + 1 with Reed-Solomon (k when m = 0)
- * @param repairThreshold repair does not wait when no more losses are survived than any so many
- *     shards survive; between write quorum and total
- * @param localGroups groups of data shards that have a parity shard each, the other parity shards
- *     being over all data; 0 for Reed-Solomon, of which any k shards give all
+ * An erasure code with its write quorum and repair threshold.
+ * @param dataShards k, the number of data shards
+ * @param parityShards m, the number of parity shards
+ * @param writeQuorum durable shards required for a write to succeed. Any such set tolerates one more loss, so Reed-Solomon needs at least k + 1 (k if m = 0)
+ * @param repairThreshold repair starts without a grace period once a chunk tolerates no more losses than the worst set of this many shards; between the write quorum and the total
+ * @param localGroups number of data shard groups with one local parity each, the other parities being global; 0 for Reed-Solomon
  */
 public record RedundancyScheme(
         int dataShards, int parityShards, int writeQuorum, int repairThreshold, int localGroups) {
-    /** GF(2^8) has 256 elements, one a shard. */
+    /**
+ * Each shard needs one of the 256 elements of GF(2^8).
+ */
     public static final int SHARDS_MAX = 256;
 
     public static final RedundancyScheme RS_10_4 = new RedundancyScheme(10, 4, 11, 12);
@@ -25,9 +23,8 @@ public record RedundancyScheme(
     public static final RedundancyScheme RS_4_2 = new RedundancyScheme(4, 2, 5, 5);
 
     /**
-     * Two groups of six. Any three losses are survived, so any 14 shards survive one more, and one
-     * shard that is lost waits like STANDARD's first.
-     */
+ * Two groups of six. The code tolerates any three losses, so any 14 shards tolerate one more. As with STANDARD, the first lost shard gets a grace period.
+ */
     public static final RedundancyScheme LRC_12_2_2 = new RedundancyScheme(12, 4, 14, 14, 2);
 
     public RedundancyScheme {
@@ -54,7 +51,9 @@ public record RedundancyScheme(
         }
     }
 
-    /** Reed-Solomon. */
+    /**
+ * Creates a Reed-Solomon scheme.
+ */
     public RedundancyScheme(
             int dataShards, int parityShards, int writeQuorum, int repairThreshold) {
         this(dataShards, parityShards, writeQuorum, repairThreshold, 0);
@@ -70,34 +69,44 @@ public record RedundancyScheme(
         return dataShards + parityShards;
     }
 
-    /** No fewer shards than these can be read; with Reed-Solomon, any so many can. */
+    /**
+ * Returns the minimum number of shards needed to read a chunk. With Reed-Solomon, any such set suffices.
+ */
     public int readQuorum() {
         return dataShards;
     }
 
-    /** Which shards give which others. */
+    /**
+ * Returns the code family, which determines the decodable shard sets.
+ */
     public CodeFamily family() {
         return family(dataShards, parityShards, localGroups);
     }
 
-    /** Whether a chunk of which these shards are left can be read. */
+    /**
+ * Returns whether a chunk with these available shards can be read.
+ */
     public boolean isDecodable(BitSet left) {
         return family().isDecodable(left);
     }
 
-    /** Losses that a chunk of which these shards are left survives, whichever; -1: it is lost. */
+    /**
+ * Returns the further losses that a chunk with these available shards tolerates in the worst case; -1 if it is lost.
+ */
     public int lossesSurvived(BitSet left) {
         return family().lossesSurvived(left);
     }
 
     /**
-     * Losses that any so many shards survive, at the worst; below 0: some of them are not enough.
-     */
+ * Returns the losses that the worst set of {@code shardCount} shards tolerates; negative if some such set is undecodable.
+ */
     public int lossesSurvivedByAny(int shardCount) {
         return family().lossesSurvived() - (totalShards() - shardCount);
     }
 
-    /** Shards that are read to rebuild these while all the others are there. */
+    /**
+ * Returns how many shards must be read to rebuild the lost ones, if all others are available.
+ */
     public int shardsRead(Collection<Integer> lost) {
         BitSet others = new BitSet();
         others.set(0, totalShards());
@@ -109,7 +118,9 @@ public record RedundancyScheme(
         return read.isEmpty() ? dataShards : read.cardinality();
     }
 
-    /** Bytes of each shard of a chunk of {@code chunkBytes}: the chunk over k, rounded up. */
+    /**
+ * Returns the shard size for a chunk: its size divided by k, rounded up.
+ */
     public int shardSizeBytes(int chunkBytes) {
         return Math.ceilDiv(chunkBytes, dataShards);
     }

@@ -1,6 +1,8 @@
 package io.cyxcloud.events.value;
 
-/** Shard {@code index} (0 to k+m-1; data first, then parity) of a chunk. */
+/**
+ * Identifies a shard by its chunk and its index, from 0 to k+m-1 with data shards first.
+ */
 public record ShardId(ChunkId chunk, int index) {
     public ShardId {
         if (index < 0 || index >= RedundancyScheme.SHARDS_MAX) {

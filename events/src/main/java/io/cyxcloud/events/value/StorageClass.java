@@ -4,15 +4,13 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * A named scheme plus placement constraints.
- *
- * @param name S3's name for it, such as {@code STANDARD}
- * @param perDatacenterMaxWide shards a datacenter may hold where there are enough datacenters
- * @param perDatacenterMaxNarrow shards a datacenter may hold where there are 3 or more, but not
- *     enough; with fewer there is no limit
- * @param datacentersMin with fewer datacenters the class cannot be placed
- * @param datacentersWide how many are enough
- * @param datacenters names of those that shards may be in, in order; empty for all
+ * A named redundancy scheme with placement constraints.
+ * @param name S3 storage class name, such as {@code STANDARD}
+ * @param perDatacenterMaxWide maximum shards per datacenter with at least {@code datacentersWide} datacenters
+ * @param perDatacenterMaxNarrow maximum shards per datacenter with at least 3 but fewer than {@code datacentersWide} datacenters; with fewer than 3 there is no limit
+ * @param datacentersMin minimum number of datacenters needed to place the class
+ * @param datacentersWide number of datacenters from which the wide limit applies
+ * @param datacenters sorted names of the datacenters that may store shards; empty for all
  */
 public record StorageClass(
         String name,
@@ -33,9 +31,8 @@ public record StorageClass(
             new StorageClass("COMPACT", RedundancyScheme.RS_4_2, 2, 2, 1);
 
     /**
-     * One shard that is lost is rebuilt of six others. A datacenter has no more shards than may be
-     * lost whichever they are, three, where six datacenters or more have room for all sixteen.
-     */
+ * Rebuilds a single lost shard from six others. With six or more datacenters, each stores at most three of the sixteen shards, a loss that the code always tolerates.
+ */
     public static final StorageClass LOCAL =
             new StorageClass("LOCAL", RedundancyScheme.LRC_12_2_2, 3, 6, 1, 6, List.of());
 
@@ -48,11 +45,13 @@ public record StorageClass(
                 || perDatacenterMaxWide * datacentersWide < total
                 || perDatacenterMaxNarrow * DATACENTERS_NARROW < total) {
             throw new IllegalArgumentException(
-                    name + ": the limits a datacenter leave no room for " + total + " shards");
+                    name + ": the per-datacenter limits are too low for " + total + " shards");
         }
     }
 
-    /** With four datacenters or more being enough. */
+    /**
+ * Creates a class whose wide limit applies from four datacenters.
+ */
     public StorageClass(
             String name,
             RedundancyScheme scheme,
@@ -70,9 +69,8 @@ public record StorageClass(
     }
 
     /**
-     * The rules that a chunk was placed by. A class that this software does not know has no limits
-     * in the datacenters.
-     */
+ * Returns the rules that a chunk was placed with. A class unknown to this software has no per-datacenter limits.
+ */
     public static StorageClass of(String name, RedundancyScheme scheme, List<String> datacenters) {
         int total = scheme.totalShards();
         return ALL.stream()
@@ -82,7 +80,9 @@ public record StorageClass(
                 .within(datacenters);
     }
 
-    /** The same with all shards in these datacenters; with none named, in any. */
+    /**
+ * Returns this class restricted to the given datacenters, or unrestricted if the list is empty.
+ */
     public StorageClass within(List<String> others) {
         return new StorageClass(
                 name,
@@ -94,22 +94,30 @@ public record StorageClass(
                 others);
     }
 
-    /** Whether shards may be there. */
+    /**
+ * Returns whether the datacenter may store shards.
+ */
     public boolean allows(String datacenter) {
         return datacenters.isEmpty() || datacenters.contains(datacenter);
     }
 
-    /** For people: its name, and where it is bound to, as in {@code STANDARD@dc1+dc2}. */
+    /**
+ * Returns the display name, including any datacenter restriction, such as {@code STANDARD@dc1+dc2}.
+ */
     public String label() {
         return datacenters.isEmpty() ? name : name + "@" + String.join("+", datacenters);
     }
 
-    /** Shards that a datacenter may hold in a cluster with these, of which all need not count. */
+    /**
+ * Returns the maximum shards per datacenter in a cluster with these datacenters. Only allowed datacenters are counted.
+ */
     public int perDatacenterMax(Collection<String> distinctDatacenters) {
         return perDatacenterMax((int) distinctDatacenters.stream().filter(this::allows).count());
     }
 
-    /** Shards that a datacenter may hold where there are so many datacenters. */
+    /**
+ * Returns the maximum shards per datacenter for a number of datacenters.
+ */
     public int perDatacenterMax(int datacenterCount) {
         if (datacenterCount >= datacentersWide) {
             return perDatacenterMaxWide;

@@ -1,16 +1,12 @@
 package io.cyxcloud.events.value;
 
 /**
- * How a stream was cut; enough, with the chunks' placements, to read it back.
- *
- * @param chunkSizeBytes plaintext bytes of the first chunks; 0 when the stream is empty
- * @param chunkCount chunks in the stream; 0 when it is empty
- * @param lengthBytes plaintext bytes
- * @param chunkSizeBytesMax what the size doubles to, see {@link ChunkSizes}; 0 in records from
- *     before sizes doubled, which stands for {@code chunkSizeBytes}
- * @param leaseEndMs a commit that the log takes later than this is rejected, Unix ms: from then on
- *     the shards of a stream that nobody committed may be deleted; 0 in records from before there
- *     were leases, whose streams are not collected
+ * Describes how a stream is split into chunks and encrypted. Together with the chunk placements, it is enough to read the stream.
+ * @param chunkSizeBytes plaintext size of the first chunks; 0 if the stream is empty
+ * @param chunkCount number of chunks; 0 if the stream is empty
+ * @param lengthBytes plaintext length of the stream
+ * @param chunkSizeBytesMax limit up to which the chunk size doubles (see {@link ChunkSizes}); 0 in records that predate doubling, meaning {@code chunkSizeBytes}
+ * @param leaseEndMs log time after which a commit is rejected and the shards of an uncommitted stream may be deleted, Unix ms; 0 in records that predate leases, whose streams are not collected
  */
 public record StreamManifest(
         StreamId stream,
@@ -20,7 +16,9 @@ public record StreamManifest(
         WrappedKey key,
         int chunkSizeBytesMax,
         long leaseEndMs) {
-    /** The longest lease that a writer may take: a stream without a placement outlives it. */
+    /**
+ * The longest lease that a writer may take. A stream without a placement is kept longer than this.
+ */
     public static final long LEASE_MS_MAX = 7 * 24 * 3_600_000L;
 
     public StreamManifest {
@@ -38,7 +36,9 @@ public record StreamManifest(
         }
     }
 
-    /** A stream whose chunks are all alike, without a lease. */
+    /**
+ * Creates a manifest with uniform chunk sizes and no lease.
+ */
     public StreamManifest(
             StreamId stream, int chunkSizeBytes, int chunkCount, long lengthBytes, WrappedKey key) {
         this(stream, chunkSizeBytes, chunkCount, lengthBytes, key, chunkSizeBytes, 0);

@@ -2,7 +2,9 @@ package io.cyxcloud.events.value;
 
 import java.util.UUID;
 
-/** Names one version of an object. */
+/**
+ * Identifies one version of an object.
+ */
 public record VersionId(UUID value) {
     public static VersionId parse(String text) {
         return new VersionId(UUID.fromString(text));

@@ -5,13 +5,14 @@ import java.util.Base64;
 import java.util.UUID;
 
 /**
- * What S3 calls a version id: {@code null}, or 32 characters that carry the version's place among
- * the versions of its key, so that it is found, and a listing goes on behind it, without an index.
+ * An S3 version id: {@code null}, or 32 characters that encode the version's position among the versions of its key. Lookups and resumed listings therefore need no index.
  */
 public sealed interface VersionName {
     String NULL_TEXT = "null";
 
-    /** The version that was written while the bucket was not versioned, or was suspended. */
+    /**
+ * S3's null version, written while versioning was disabled or suspended.
+ */
     record NullVersion() implements VersionName {
         @Override
         public String toString() {
@@ -19,11 +20,13 @@ public sealed interface VersionName {
         }
     }
 
-    /** A version of its own. */
+    /**
+ * A version identified by its sequence number and id.
+ */
     record ExactVersion(long sequence, VersionId id) implements VersionName {
         public ExactVersion {
             if (sequence < 0) {
-                throw new IllegalArgumentException("sequence " + sequence);
+                throw new IllegalArgumentException("negative sequence " + sequence);
             }
         }
 
@@ -33,7 +36,9 @@ public sealed interface VersionName {
         }
     }
 
-    /** As S3 clients see it. */
+    /**
+ * Returns the version id as S3 clients see it.
+ */
     default String text() {
         return switch (this) {
             case NullVersion _ -> NULL_TEXT;
@@ -49,10 +54,9 @@ public sealed interface VersionName {
     }
 
     /**
-     * Reads what {@link #text} writes.
-     *
-     * @throws IllegalArgumentException when it is no version id
-     */
+ * Parses the format of {@link #text}.
+ * @throws IllegalArgumentException if the text is not a version id
+ */
     static VersionName parse(String text) {
         if (text.equals(NULL_TEXT)) {
             return new NullVersion();

@@ -24,7 +24,9 @@ import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
 import org.junit.jupiter.api.Test;
 
-/** CRCs of whole messages from CRCs of their pieces, and what S3 makes of parts. */
+/**
+ * Tests CRC combination and S3's multipart checksums.
+ */
 class CrcTest {
     private final long seed = Long.getLong("seed", System.nanoTime());
     private final Random random = new Random(seed);
@@ -56,9 +58,8 @@ class CrcTest {
     }
 
     /**
-     * x^(8 n) by another way: not reflected, in big integers, one power of x for each bit of n,
-     * with polynomial division after each step.
-     */
+ * Compares with an independent computation of x^(8n) that uses unreflected big integers and polynomial division.
+ */
     @Test
     void lengthsInTebibytes() {
         for (Crc crc : Crc.values()) {
@@ -112,7 +113,9 @@ class CrcTest {
         assertThat(rule.matches(computed, composite + "-3")).isFalse();
     }
 
-    /** The CRC32C of "123456789" is known; twice, the composite is that of both. */
+    /**
+ * Uses the standard CRC32C check value, of "123456789", for both parts.
+ */
     @Test
     void compositeCrcs() {
         byte[] nine = {'1', '2', '3', '4', '5', '6', '7', '8', '9'};
@@ -183,7 +186,9 @@ class CrcTest {
         return ~crc;
     }
 
-    /** first * x^(8 length) modulo the polynomial, in big integers that are not reflected. */
+    /**
+ * Computes first * x^(8 length) modulo the polynomial, using unreflected big integers.
+ */
     private static long shifted(Crc crc, long first, long length) {
         int bits = crc.sizeBytes() * 8;
         BigInteger modulus =

@@ -16,7 +16,9 @@ import java.util.Random;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Random values of records: what a record refuses is tried again with others. */
+/**
+ * Generates random record values, retrying when a constructor rejects them.
+ */
 final class AnyRecord {
     private static final int ATTEMPTS_MAX = 3_000;
     private static final long[] NUMBERS = {0, 1, 2, 3, 63, 64, 127, 128, 8_191, 1 << 20, 1L << 40};
@@ -34,9 +36,11 @@ final class AnyRecord {
         this.random = random;
     }
 
-    /** Of a record, or of one of those that a sealed interface permits. */
+    /**
+ * Returns a random instance of a record class, or of a record that a sealed interface permits.
+ */
     Object of(Class<?> type) {
-        if (type == RedundancyScheme.class) { // too few random numbers make one
+        if (type == RedundancyScheme.class) { // random numbers rarely form a valid scheme
             return SCHEMES.get(random.nextInt(SCHEMES.size()));
         }
         if (type == Day.class) {
@@ -50,18 +54,18 @@ final class AnyRecord {
             try {
                 return once(type);
             } catch (InvocationTargetException e) {
-                // refused
+                // the constructor rejected the values; retry
             } catch (ReflectiveOperationException e) {
                 throw new IllegalStateException(e);
             }
         }
-        throw new IllegalStateException("no values that " + type + " takes");
+        throw new IllegalStateException("could not generate valid values for " + type);
     }
 
     private Object once(Class<?> type) throws ReflectiveOperationException {
         RecordComponent[] components = type.getRecordComponents();
         if (components == null) {
-            throw new IllegalStateException(type + " is no record");
+            throw new IllegalStateException(type + " is not a record");
         }
         Class<?>[] types = new Class<?>[components.length];
         @Nullable Object[] values = new @Nullable Object[components.length];

@@ -39,7 +39,9 @@ import org.apache.avro.specific.SpecificDatumWriter;
 import org.apache.avro.specific.SpecificRecordBase;
 import org.junit.jupiter.api.Test;
 
-/** Our own writing and reading of Avro's binary form against Avro's. */
+/**
+ * Compares the direct binary encoder and decoder with the Avro library.
+ */
 class AvroCodecTest {
     private static final int VALUES_PER_TYPE = 20;
 

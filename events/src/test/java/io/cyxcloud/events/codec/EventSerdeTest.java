@@ -121,7 +121,7 @@ class EventSerdeTest {
         for (int length = 0; length < good.length; length++) {
             byte[] cut = java.util.Arrays.copyOf(good, length);
             assertThatThrownBy(() -> codec.decode(cut))
-                    .as("cut to " + length)
+                    .as("truncated to " + length)
                     .isInstanceOf(UnreadableRecordException.class);
         }
         byte[] otherType =

@@ -18,8 +18,7 @@ import org.apache.avro.specific.SpecificData;
 import org.junit.jupiter.api.Test;
 
 /**
- * Schemas only grow in ways that every version can read every other. A changed schema needs a file
- * of its own in the history: {@code mvn -pl events test -Dschemas.accept=true} writes it.
+ * Checks that every version of a schema can read every other version. A changed schema needs a new file in the history, which {@code mvn -pl events test -Dschemas.accept=true} writes.
  */
 class SchemaHistoryTest {
     private static final Path HISTORY =
@@ -79,7 +78,9 @@ class SchemaHistoryTest {
                                 .isEqualTo(schema));
     }
 
-    /** Every schema that has a file, by name. */
+    /**
+ * Returns the current record schemas by name.
+ */
     private static Map<String, Schema> current() {
         Map<String, Schema> schemas = new TreeMap<>();
         try (Stream<Path> files = Files.list(Path.of("src/main/avro"))) {

@@ -37,7 +37,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** The log's schemas in a real Apicurio Registry; {@code -Pregistry} downloads it. */
+/**
+ * Tests against a real Apicurio Registry, which {@code -Pregistry} downloads.
+ */
 @EnabledIfSystemProperty(
         named = "registry.home",
         matches = ".+",
@@ -85,7 +87,7 @@ class SchemaRegistryIT {
     void whoeverAsksItReadsOurRecordsAndWeReadWhatNewerSoftwareWrote() throws Exception {
         SchemaBundle bundle = SchemaBundle.beside(SchemaBundle.class);
         SchemaRegistry registry = new SchemaRegistry(url);
-        List<Version> before = // as an earlier version of the software has them
+        List<Version> before = // the schemas of an earlier software version
                 bundle.versions().stream().filter(version -> version.number() == 1).toList();
         assertThat(registry.publish(before)).isEqualTo(before.size());
         assertThat(registry.publish(bundle)).isEqualTo(bundle.size() - before.size());
@@ -104,7 +106,9 @@ class SchemaRegistryIT {
         assertThat(codec.decode(newer)).isEqualTo(EVENT);
     }
 
-    /** With the registry and Avro alone. */
+    /**
+ * Decodes a record using only the registry and the Avro library.
+ */
     private static GenericRecord readByOthers(byte[] bytes) throws Exception {
         ByteBuffer record = ByteBuffer.wrap(bytes);
         assertThat(record.get()).isZero();
@@ -116,7 +120,9 @@ class SchemaRegistryIT {
                                 .binaryDecoder(bytes, record.position(), record.remaining(), null));
     }
 
-    /** With a field more, and an id that the registry gave the schema. */
+    /**
+ * Encodes the record with an extra field, under an id that the registry assigned.
+ */
     private static byte[] writtenByNewer(GenericRecord record) throws Exception {
         String more = "\"fields\":[{\"name\":\"mood\",\"type\":\"string\",\"default\":\"\"},";
         String newer = record.getSchema().toString().replaceFirst("\"fields\":\\[", more);
@@ -133,7 +139,9 @@ class SchemaRegistryIT {
         return bytes.toByteArray();
     }
 
-    /** As any client does. */
+    /**
+ * Registers a schema through the regular client API.
+ */
     private static int register(String schema) throws IOException, InterruptedException {
         String body =
                 "{\"artifactType\":\"AVRO\",\"firstVersion\":{\"content\":{\"contentType\":"

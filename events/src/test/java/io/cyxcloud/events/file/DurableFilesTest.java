@@ -13,7 +13,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Atomicity and permissions. {@code PowerCutIT} checks durability on a real file system. */
+/**
+ * Tests atomicity and permissions. {@code PowerCutIT} checks durability on a real file system.
+ */
 class DurableFilesTest {
     @Test
     void replacesContentAndKeepsSecretsPrivate(@TempDir Path root) throws IOException {

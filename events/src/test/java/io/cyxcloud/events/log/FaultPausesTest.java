@@ -42,7 +42,6 @@ class FaultPausesTest {
         assertThat(failAfterPause()).isZero();
     }
 
-    /** Threads that fail together count together. */
     @Test
     void severalThreadsShareTheCount() throws InterruptedException {
         AtomicInteger paused = new AtomicInteger();
@@ -82,7 +81,9 @@ class FaultPausesTest {
         pauses.pause(new IllegalStateException("planted"));
     }
 
-    /** How long the pause is, in ms; the clock is at its end then. */
+    /**
+ * Records a failure, advances the clock past the delay, and returns the delay in ms.
+ */
     private long failAfterPause() {
         Duration pause = pauses.nextPause();
         nowNs.addAndGet(pause.toNanos());

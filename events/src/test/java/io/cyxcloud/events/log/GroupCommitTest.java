@@ -9,7 +9,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Each look and each flush lasts until the test has said how many records came meanwhile. */
+/**
+ * Each poll interval and each flush blocks until the test has supplied the records that arrive during it.
+ */
 class GroupCommitTest {
     private final BlockingQueue<String> begun = new LinkedBlockingQueue<>();
     private final Semaphore over = new Semaphore(0);

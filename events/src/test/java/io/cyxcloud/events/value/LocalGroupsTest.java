@@ -9,7 +9,9 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** LRC(12,2,2): shards 0-5 and 12, 6-11 and 13 are its groups, 14 and 15 its global parities. */
+/**
+ * Tests LRC(12,2,2). Its groups are shards 0-5 with parity 12 and shards 6-11 with parity 13. Shards 14 and 15 are the global parities.
+ */
 class LocalGroupsTest {
     private static final RedundancyScheme SCHEME = RedundancyScheme.LRC_12_2_2;
     private static final CodeFamily FAMILY = SCHEME.family();
@@ -35,7 +37,9 @@ class LocalGroupsTest {
         return FAMILY.sources(lost, NONE, there);
     }
 
-    /** By the definition, from the smallest sets to the largest. */
+    /**
+ * Computes the expected values from the definition, from the smallest sets to the largest.
+ */
     @Test
     void lossesSurvivedAreThoseThatEveryOrderOfLossesLeaves() {
         int[] survived = new int[1 << TOTAL];
@@ -51,7 +55,9 @@ class LocalGroupsTest {
         assertThat(FAMILY.lossesSurvived()).isEqualTo(survived[survived.length - 1]).isEqualTo(3);
     }
 
-    /** C(16,4) = 1820, without 70 + 140 + 42: four, three, two of a group, the rest global. */
+    /**
+ * Of C(16,4) = 1820 patterns, 70 + 140 + 42 are undecodable: four, three or two losses in one group, with the rest in the global parities.
+ */
     @Test
     void allPatternsOfThreeLossesAreDecodedAndOfFourWhatCanBe() {
         int[] decodable = new int[TOTAL + 1];
@@ -61,7 +67,7 @@ class LocalGroupsTest {
         }
         assertThat(List.of(decodable[0], decodable[1], decodable[2], decodable[3], decodable[4]))
                 .containsExactly(1, 16, 120, 560, 1568);
-        assertThat(decodable[5]).as("fewer than k are left").isZero();
+        assertThat(decodable[5]).as("fewer than k shards are available").isZero();
     }
 
     @Test
@@ -85,7 +91,9 @@ class LocalGroupsTest {
         assertThat(FAMILY.sources(2, enough, set(3)).orElseThrow().get(3)).isFalse();
     }
 
-    /** What sources promise: they give the shard, are held or available, and no more than k. */
+    /**
+ * Sources must exist for a decodable set, be available, and number at most k.
+ */
     @Test
     void sourcesAreThereWheneverTheyCanBe() {
         for (int shards = 0; shards < 1 << TOTAL; shards++) {

@@ -3,14 +3,15 @@ package io.cyxcloud.infra.archive;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Where an export lies: small files by name, which are written once. Blocking. */
+/**
+ * Storage for a log export: small, named, write-once files. Calls block.
+ */
 public interface Archive {
     Optional<byte[]> find(String name) throws IOException;
 
     /**
-     * Writes a file that is there as a whole when this returns, and before that not at all.
-     *
-     * @return false when there is one of that name, which stays as it is
-     */
+ * Creates a file atomically. It is complete when this method returns, and never partially visible.
+ * @return false if the file already exists, in which case it is unchanged
+ */
     boolean create(String name, byte[] content) throws IOException;
 }

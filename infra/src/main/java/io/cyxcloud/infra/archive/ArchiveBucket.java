@@ -6,9 +6,8 @@ import java.io.InterruptedIOException;
 import java.util.Optional;
 
 /**
- * An export in a bucket, whose endpoint must honour {@code If-None-Match: *}.
- *
- * @param prefix before the names of its files: empty, or with a slash at its end
+ * An archive in an S3 bucket. The endpoint must honor {@code If-None-Match: *}.
+ * @param prefix the key prefix of the files; empty or ending in a slash
  */
 public record ArchiveBucket(S3Bucket bucket, String prefix) implements Archive {
     @Override

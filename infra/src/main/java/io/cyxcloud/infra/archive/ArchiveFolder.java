@@ -8,10 +8,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * An export in a folder. A file gets its name when it is durable; what a crash leaves is called
- * {@code *.part} and counts for nothing. The file system must have hard links.
- *
- * @param root made with the first file
+ * An archive in a local directory. A file gets its final name only once it is durable. A crash can leave {@code *.part} files, which are ignored. The file system must support hard links.
+ * @param root the directory, created with the first file
  */
 public record ArchiveFolder(Path root) implements Archive {
     @Override

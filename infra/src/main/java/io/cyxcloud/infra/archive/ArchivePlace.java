@@ -11,16 +11,16 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** Where an export lies, as an operator says it: a folder, or {@code s3://BUCKET/PREFIX}. */
+/**
+ * Resolves an export location as the operator specifies it: a directory or {@code s3://BUCKET/PREFIX}.
+ */
 public final class ArchivePlace {
     private ArchivePlace() {}
 
     /**
-     * Opens it; nothing is made yet.
-     *
-     * @param environment endpoint, region and credentials of a bucket, under the names that AWS's
-     *     clients read
-     */
+ * Opens the archive without creating anything.
+ * @param environment the AWS environment variables that supply a bucket's endpoint, region and credentials
+ */
     public static Archive open(String place, Map<String, String> environment) {
         return switch (Place.parse(place)) {
             case Local(Path folder) -> new ArchiveFolder(folder);

@@ -8,11 +8,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * An export in a folder that has so many bytes for it, on a disk that others need more. For one
- * thread.
+ * A directory archive with a size limit, for a disk on which other data has priority. Not thread-safe.
  */
 final class BoundedFolder implements Archive {
-    /** Nodes refuse shards with less than 64 MiB: this gives way long before. */
+    /**
+ * Nodes reject shards below 64 MiB of free space. The archive stops well before that.
+ */
     private static final long FREE_BYTES_MIN = 1L << 30;
 
     private final Path bounded;
@@ -21,11 +22,10 @@ final class BoundedFolder implements Archive {
     private long bytes;
 
     /**
-     * Looks how much there is.
-     *
-     * @param bounded with everything that counts
-     * @param name of the export's folder in it
-     */
+ * Opens the archive and measures the space already used.
+ * @param bounded the directory whose entire contents count toward the limit
+ * @param name the export's subdirectory
+ */
     BoundedFolder(Path bounded, String name, long bytesMax) throws IOException {
         this.bounded = DurableFiles.createDirectories(bounded);
         this.folder = new ArchiveFolder(bounded.resolve(name));
@@ -46,8 +46,7 @@ final class BoundedFolder implements Archive {
     public boolean create(String name, byte[] content) throws IOException {
         if (bytes + content.length > bytesMax) {
             throw new IOException(
-                    "%,d bytes are in %s, and node.logCopyMax allows no more"
-                            .formatted(bytes, bounded));
+                    "%,d bytes are in %s, and more would exceed node.logCopyMax".formatted(bytes, bounded));
         }
         if (Files.getFileStore(bounded).getUsableSpace() - content.length < FREE_BYTES_MIN) {
             throw new IOException("the disk is nearly full");

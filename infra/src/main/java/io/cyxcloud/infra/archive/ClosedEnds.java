@@ -16,11 +16,12 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Where the log ends, such that what is before the ends has its causes before them, too: see {@link
- * CutOrder}. Blocking; for one thread.
+ * Takes a causally consistent snapshot of the log's end offsets: the cause of every included record is included too. See {@link CutOrder}. Blocking and not thread-safe.
  */
 final class ClosedEnds {
-    /** Longer than any transaction of ours lives. */
+    /**
+ * Longer than any CyxCloud transaction stays open.
+ */
     private static final Duration TRANSACTION_MAX = Duration.ofSeconds(60);
 
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(20);
@@ -31,7 +32,9 @@ final class ClosedEnds {
         this.admin = admin;
     }
 
-    /** The offset of the first record that does not belong to it, for each partition. */
+    /**
+ * Returns the exclusive end offset of each exported partition.
+ */
     Map<TopicPartition, Long> take() throws InterruptedException {
         Map<String, Integer> counts = partitionCounts();
         Map<TopicPartition, Long> ends = new HashMap<>();
@@ -47,7 +50,9 @@ final class ClosedEnds {
         return ends;
     }
 
-    /** Where each partition begins: 0, unless somebody deleted records. */
+    /**
+ * Returns each partition's start offset, which is 0 unless records were deleted.
+ */
     Map<TopicPartition, Long> begins(Iterable<TopicPartition> partitions)
             throws InterruptedException {
         Map<TopicPartition, OffsetSpec> earliest = new HashMap<>();
@@ -56,9 +61,8 @@ final class ClosedEnds {
     }
 
     /**
-     * What is written by now, once its transactions have ended: a transaction's marks come to its
-     * partitions one after the other, and some of it may be readable before the rest is.
-     */
+ * Returns the committed end offsets once all currently open transactions have ended. A transaction's markers reach its partitions one by one, so part of it can be readable before the rest.
+ */
     private Map<TopicPartition, Long> committed(Map<TopicPartition, OffsetSpec> latest)
             throws InterruptedException {
         Map<TopicPartition, Long> written = offsets(latest, IsolationLevel.READ_UNCOMMITTED);
@@ -74,8 +78,7 @@ final class ClosedEnds {
             }
             if (System.nanoTime() - beganNs > TRANSACTION_MAX.toNanos()) {
                 throw new OperatorException(
-                        "a transaction does not end in %s: see 'kafka-transactions.sh'"
-                                .formatted(open.getFirst()));
+                        "a transaction in %s is still open; inspect it with 'kafka-transactions.sh'".formatted(open.getFirst()));
             }
             Thread.sleep(BETWEEN_LOOKS);
         }

@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/** The steps of an export, each checked when it is read. For one thread. */
+/**
+ * The hash-linked manifests of an export. Each step is verified when it is read. Not thread-safe.
+ */
 public final class CutChain {
     private static final ObjectMapper JSON =
             new ObjectMapper()
@@ -27,10 +29,9 @@ public final class CutChain {
     private static final AvroCodec<LoggedRecord> CODEC = AvroCodec.ofEvents(LoggedRecord.class);
 
     /**
-     * A step and its digest.
-     *
-     * @param digest BLAKE3 of its manifest, in hex
-     */
+ * A manifest and its digest.
+ * @param digest the BLAKE3 of the manifest file, in hex
+ */
     public record Link(Cut cut, String digest) {}
 
     private final Archive archive;
@@ -39,7 +40,9 @@ public final class CutChain {
         this.archive = archive;
     }
 
-    /** The last step, found with a few dozen looks however many there are. */
+    /**
+ * Finds the last step with a binary search, which takes at most a few dozen lookups.
+ */
     public Optional<Link> last() throws IOException {
         long there = 0;
         long missing = 1;
@@ -59,16 +62,15 @@ public final class CutChain {
     }
 
     /**
-     * The last step with which the export is whole: what an import stops at.
-     *
-     * @throws OperatorException when there is none
-     */
+ * Returns the last consistent step, at which an import stops.
+ * @throws OperatorException if there is none
+ */
     public Cut lastWhole() throws IOException {
         Link last =
                 last().orElseThrow(() -> new OperatorException("there is no export in " + archive));
         while (!last.cut().whole()) {
             if (last.cut().number() == 1) {
-                throw new OperatorException(archive + ": its first export did not get to its end");
+                throw new OperatorException(archive + ": the first export never completed");
             }
             last = read(last.cut().number() - 1);
         }
@@ -76,19 +78,17 @@ public final class CutChain {
     }
 
     /**
-     * Reads all steps up to one, in order.
-     *
-     * @param sink takes each step and its records
-     * @throws OperatorException when one is missing, damaged, or of another export
-     */
+ * Reads all steps up to the given one, in order.
+ * @param sink receives each manifest and its records
+ * @throws OperatorException if a step is missing, damaged, or from another export
+ */
     public void walk(Cut last, BiConsumer<Cut, List<LoggedRecord>> sink) throws IOException {
         String previous = "";
         for (long number = 1; number <= last.number(); number++) {
             Link link = read(number);
             if (!link.cut().previous().equals(previous)) {
                 throw new OperatorException(
-                        "%s does not follow the one before: one of them is not of this export"
-                                .formatted(Cut.manifest(number)));
+                        "%s does not follow the previous manifest: one of them belongs to another export".formatted(Cut.manifest(number)));
             }
             previous = link.digest();
             sink.accept(link.cut(), records(link.cut()));
@@ -96,10 +96,9 @@ public final class CutChain {
     }
 
     /**
-     * A step's manifest.
-     *
-     * @throws OperatorException when it is missing or not one that this software understands
-     */
+ * Reads a step's manifest.
+ * @throws OperatorException if it is missing, damaged, or in an unsupported format
+ */
     public Link read(long number) throws IOException {
         String name = Cut.manifest(number);
         byte[] content =
@@ -109,8 +108,7 @@ public final class CutChain {
             Cut cut = JSON.readValue(content, Cut.class);
             if (cut.format() != Cut.FORMAT || cut.number() != number) {
                 throw new OperatorException(
-                        "%s is of format %d, step %d: expected %d, %d"
-                                .formatted(name, cut.format(), cut.number(), Cut.FORMAT, number));
+                        "%s has format %d and step %d, expected format %d and step %d".formatted(name, cut.format(), cut.number(), Cut.FORMAT, number));
             }
             return new Link(cut, digest(content));
         } catch (JsonProcessingException e) {
@@ -125,7 +123,7 @@ public final class CutChain {
                                 new OperatorException(cut.file() + " is missing: " + archive));
         if (!digest(content).equals(cut.blake3())) {
             throw new OperatorException(
-                    cut.file() + " is damaged: its digest is not the one in its manifest");
+                    cut.file() + " is damaged: its digest does not match the manifest");
         }
         List<LoggedRecord> records = new ArrayList<>();
         ContainerFile.read(content, CODEC, records::add);
@@ -133,18 +131,17 @@ public final class CutChain {
     }
 
     /**
-     * Adds a step; its records are there already.
-     *
-     * @throws OperatorException when another export has written the same step
-     */
+ * Appends a manifest. Its records file must already be written.
+ * @throws OperatorException if another export has written the same step
+ */
     public Link add(Cut cut) throws IOException {
         byte[] content = JSON.writeValueAsBytes(cut);
         String name = Cut.manifest(cut.number());
-        // one that is there may be our own, of an attempt whose answer was lost
+        // an existing manifest may be our own, from an attempt whose response was lost
         if (!archive.create(name, content)
                 && !archive.find(name).filter(there -> Arrays.equals(there, content)).isPresent()) {
             throw new OperatorException(
-                    archive + ": another export writes there, too; one of them must go");
+                    archive + ": another export writes to this location; stop one of them");
         }
         return new Link(cut, digest(content));
     }

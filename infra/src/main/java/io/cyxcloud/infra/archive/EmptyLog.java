@@ -24,13 +24,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * The brokers that a log is imported into: makes sure that they have none, and makes its topics.
- * Topics that are there and empty stay, with their settings changed. While an import goes on there
- * is one more, {@link TopicDefinition#IMPORT_UNFINISHED}: no role starts, and the next import
- * refuses what a crash left. Blocking.
+ * Prepares a Kafka cluster for an import: verifies that it has no log and creates the topics. Existing empty topics are kept and reconfigured. During the import the marker topic {@link TopicDefinition#IMPORT_UNFINISHED} exists. It keeps all roles from starting, and makes the next import reject the remains of a crash. Blocking.
  */
 final class EmptyLog {
-    /** Of state that the roles keep on the brokers beside the log, and of their groups. */
+    /**
+ * The prefixes of the state topics and consumer groups that the roles keep beside the log.
+ */
     private static final List<String> STATE = List.of("cyx-placement", "cyx-repair");
 
     private final Admin admin;
@@ -42,15 +41,14 @@ final class EmptyLog {
     }
 
     /**
-     * Makes the topics, empty and ready to take records with their old times.
-     *
-     * @param partitionCounts by topic
-     * @throws OperatorException when there is a log, or part of one
-     */
+ * Creates the topics, configured to accept records with their original timestamps.
+ * @param partitionCounts the partition count of each topic
+ * @throws OperatorException if the brokers hold all or part of a log
+ */
     void begin(Map<Topic<?>, Integer> partitionCounts) throws InterruptedException {
         Set<String> there = AdminAnswers.get(admin.listTopics().names());
         if (there.contains(TopicDefinition.IMPORT_UNFINISHED)) {
-            throw notEmpty("an import was cut off here");
+            throw notEmpty("a previous import was interrupted");
         }
         requireNoState(there);
         requireEmpty(there, partitionCounts);
@@ -70,11 +68,10 @@ final class EmptyLog {
     }
 
     /**
-     * Of a record that was sent twice the broker may not say where it is; the ends tell for all.
-     *
-     * @param partitions of all topics that are imported
-     * @throws OperatorException when a partition does not end there
-     */
+ * Verifies the end offsets. The broker may not report the offset of a retried record, so this check covers those too.
+ * @param partitions the expected end offsets of all imported partitions
+ * @throws OperatorException if a partition ends elsewhere
+ */
     void requireEnds(Map<TopicPartition, Long> partitions) throws InterruptedException {
         Set<String> topics =
                 partitions.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
@@ -93,7 +90,9 @@ final class EmptyLog {
                 });
     }
 
-    /** From now on it is a log like any other; all topics are there. */
+    /**
+ * Restores the normal topic settings and removes the marker. All topics must exist.
+ */
     void end() throws InterruptedException {
         stamp(
                 Topics.ALL.stream().map(Topic::name).collect(Collectors.toSet()),
@@ -118,7 +117,7 @@ final class EmptyLog {
     private void requireEmpty(Set<String> there, Map<Topic<?>, Integer> partitionCounts)
             throws InterruptedException {
         List<Topic<?>> ours = new ArrayList<>(Topics.ALL);
-        ours.remove(Topics.SCHEMAS); // `topics create` fills it, and it is of no log
+        ours.remove(Topics.SCHEMAS); // `topics create` fills this topic, so its records do not indicate a log
         ours.removeIf(topic -> !there.contains(topic.name()));
         Map<String, Integer> counts = new HashMap<>();
         ends(ours)
@@ -132,8 +131,7 @@ final class EmptyLog {
             int count = counts.getOrDefault(topic.name(), wanted);
             if (count != wanted) {
                 throw notEmpty(
-                        "%s was made with %d partitions, and the log has %d"
-                                .formatted(topic.name(), count, wanted));
+                        "%s has %d partitions, but the exported log has %d".formatted(topic.name(), count, wanted));
             }
         });
     }
@@ -157,8 +155,7 @@ final class EmptyLog {
 
     private OperatorException notEmpty(String why) {
         return new OperatorException(
-                "%s: %s. A log is imported into new brokers only: %s"
-                        .formatted(config.bootstrapServers(), why, TopicDefinition.BEGIN_ANEW));
+                "%s: %s. A log can only be imported into new brokers: %s".formatted(config.bootstrapServers(), why, TopicDefinition.BEGIN_ANEW));
     }
 
     private Map<TopicPartition, Long> ends(Collection<Topic<?>> topics)

@@ -13,17 +13,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps an export of the event log on a node's disk, for when the brokers and every other export
- * are lost. One thread of its own follows the log; whatever fails is logged once and tried again,
- * ever more seldom, and the node never waits for it.
+ * Maintains an export of the event log on a node's disk, in case the brokers and all other exports are lost. A background thread follows the log. Failures are logged once and retried with exponential backoff, and never block the node.
  */
 public final class LogCopy implements AutoCloseable {
-    /** In a node's first folder; it has a folder for each Kafka cluster that there was. */
+    /**
+ * The subdirectory of the node's first data directory. It holds one export per Kafka cluster.
+ */
     public static final String FOLDER = "log-copy";
 
     private static final Logger LOG = LoggerFactory.getLogger(LogCopy.class);
 
-    /** A node has little memory, and its own work to do between two steps. */
+    /**
+ * Steps are small, because a node has little memory and its own work to do between them.
+ */
     private static final int STEP_BYTES_MAX = 4 << 20;
 
     private static final Duration BETWEEN_STEPS = Duration.ofMillis(200);
@@ -36,16 +38,15 @@ public final class LogCopy implements AutoCloseable {
     private final long everyMs;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread;
-    private long pauseMs; // of the thread, as is the next
+    private long pauseMs; // this field and the next are confined to the copy thread
     private String trouble = "";
 
     /**
-     * Begins, or goes on where another one in the folder has ended.
-     *
-     * @param node the node's first folder
-     * @param bytesMax of all that is copied there
-     * @param every so often the log is looked at
-     */
+ * Starts copying, resuming any export already in the directory.
+ * @param node the node's first data directory
+ * @param bytesMax the size limit for all copies together
+ * @param every the interval at which the log is polled
+ */
     public LogCopy(KafkaAccess kafka, Path node, long bytesMax, Duration every) {
         this.kafka = kafka;
         this.folder = node.resolve(FOLDER);
@@ -55,7 +56,9 @@ public final class LogCopy implements AutoCloseable {
         this.thread = Thread.ofPlatform().daemon().name("log-copy").start(this::run);
     }
 
-    /** Takes what has come to the log by now, if it answers, for some seconds at most. */
+    /**
+ * Copies the log's remaining records if the brokers respond, waiting a few seconds at most.
+ */
     @Override
     public void close() {
         closed.countDown();
@@ -81,11 +84,13 @@ public final class LogCopy implements AutoCloseable {
                 pauseMs = Math.min(2 * pauseMs, PAUSE_MAX.toMillis());
             } while (!isClosedIn(pauseMs));
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // it was asked to end, and has
+            Thread.currentThread().interrupt(); // interrupted by close()
         }
     }
 
-    /** Returns when it is closed. */
+    /**
+ * Copies until closed.
+ */
     private void follow() throws IOException, InterruptedException {
         Archive archive = new BoundedFolder(folder, cluster(), bytesMax);
         try (LogExport export = new LogExport(kafka, archive, STEP_BYTES_MAX, this::giveWay)) {
@@ -98,27 +103,33 @@ public final class LogCopy implements AutoCloseable {
         }
     }
 
-    /** Says so when it stands still, and why, and when it goes on. */
+    /**
+ * Logs when copying stalls, with the reason, and when it resumes.
+ */
     private void tell(String failure) {
         if (failure.equals(trouble)) {
             return;
         }
         trouble = failure;
         if (failure.isEmpty()) {
-            LOG.info("{}: the log is copied again", folder);
+            LOG.info("{}: log copy resumed", folder);
         } else {
-            LOG.warn("{}: the log is not copied for now: {}", folder, failure);
+            LOG.warn("{}: log copy paused: {}", folder, failure);
         }
     }
 
-    /** An imported or reconciled log is another one. */
+    /**
+ * Returns the log's identity, which changes after an import or a reconciliation.
+ */
     private String cluster() throws InterruptedException {
         try (Admin admin = Admin.create(kafka.with(Map.of("client.id", "cyxcloud-log-copy")))) {
             return new LogIdentity(kafka, admin).current();
         }
     }
 
-    /** A log that is far ahead is copied at a pace that a disk hardly notices. */
+    /**
+ * Throttles catch-up, so that a large backlog does not load the disk.
+ */
     private void giveWay(Cut made) {
         if (!made.whole()) {
             try {

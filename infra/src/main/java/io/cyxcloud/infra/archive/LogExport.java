@@ -29,21 +29,25 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies what the log has for ever into an {@link Archive}, step by step, from where the last step
- * there ended. What a crash cuts off is no step, and is done again. It only reads the log.
- * Blocking, for one thread.
+ * Incrementally copies the permanently retained topics to an {@link Archive}, resuming after its last step. A step that a crash interrupts does not count and is repeated. Never writes to the log. Blocking and not thread-safe.
  */
 public final class LogExport implements AutoCloseable {
-    /** Of records in a step, before they are compressed; and as much again as is on its way. */
+    /**
+ * The uncompressed record bytes per step. A step can exceed this by the records already fetched.
+ */
     private static final int STEP_BYTES_MAX = 24 << 20;
 
     private static final int FETCH_BYTES_MAX = 4 << 20;
     private static final Duration POLL_MAX = Duration.ofMillis(500);
 
-    /** A partition that gives nothing for so long, though it should, has lost its log. */
+    /**
+ * If expected records do not arrive for this long, a partition is considered unavailable.
+ */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(60);
 
-    /** Where time enters the log, and where it is passed on. */
+    /**
+ * The topics that grow on an idle cluster, through idle ticks and the watermarks that follow.
+ */
     private static final Set<String> MOVED_BY_TIME =
             Set.of(Topics.OBJECT_COMMANDS.name(), Topics.STREAM_EVENTS.name());
 
@@ -62,21 +66,19 @@ public final class LogExport implements AutoCloseable {
     private @Nullable Link last;
 
     /**
-     * Looks how far the archive is.
-     *
-     * @param reports told of each step when it counts
-     * @throws OperatorException when the archive is of another log
-     */
+ * Opens the export and finds the archive's last step.
+ * @param reports called after each step is committed
+ * @throws OperatorException if the archive belongs to another log
+ */
     public LogExport(KafkaAccess kafka, Archive archive, Consumer<Cut> reports)
             throws IOException, InterruptedException {
         this(kafka, archive, STEP_BYTES_MAX, reports);
     }
 
     /**
-     * The same where memory is scarce.
-     *
-     * @param stepBytesMax of records in a step, before they are compressed
-     */
+ * Opens the export with a smaller step size, to save memory.
+ * @param stepBytesMax the uncompressed record bytes per step
+ */
     LogExport(KafkaAccess kafka, Archive archive, int stepBytesMax, Consumer<Cut> reports)
             throws IOException, InterruptedException {
         this.archive = archive;
@@ -102,8 +104,7 @@ public final class LogExport implements AutoCloseable {
     private void requireSameLog(String exported, String current) {
         if (!exported.equals(current)) {
             throw new OperatorException(
-                    ("%s has the log of the Kafka cluster %s, and this is %s: an imported or"
-                                    + " reconciled log is exported to a new place")
+                    ("%s has the log of the Kafka cluster %s, but this is %s: export an imported or reconciled log to a new location")
                             .formatted(archive, exported, current));
         }
     }
@@ -119,18 +120,16 @@ public final class LogExport implements AutoCloseable {
     }
 
     /**
-     * Exports up to where the log ends now.
-     *
-     * @return the last step; nothing when there was nothing new
-     */
+ * Exports up to the log's current end offsets.
+ * @return the last step, or empty if there was nothing new
+ */
     public Optional<Cut> run() throws IOException, InterruptedException {
         return run(System.currentTimeMillis(), log.take());
     }
 
     /**
-     * The same, unless only time has passed: a cluster that nobody uses needs no files. A small
-     * object of the last moments may have to wait for the next run.
-     */
+ * Like {@link #run()}, but skips the export if only the idle tick topics grew, so that an idle cluster produces no files. A very recent small object may have to wait for the next run.
+ */
     public Optional<Cut> runOnNews() throws IOException, InterruptedException {
         long nowMs = System.currentTimeMillis();
         Map<TopicPartition, Long> ends = log.take();
@@ -156,7 +155,9 @@ public final class LogExport implements AutoCloseable {
         return made;
     }
 
-    /** An export that misses records, or goes on behind another log, would be worth nothing. */
+    /**
+ * Rejects an export that would have a gap or would continue a different log.
+ */
     private void requireWhole(Map<TopicPartition, Long> ends) throws InterruptedException {
         Map<TopicPartition, Long> begins = log.begins(ends.keySet());
         for (Map.Entry<TopicPartition, Long> end : ends.entrySet()) {
@@ -164,13 +165,11 @@ public final class LogExport implements AutoCloseable {
             long from = next.computeIfAbsent(partition, _ -> 0L);
             if (begins.getOrDefault(partition, 0L) > from) {
                 throw new OperatorException(
-                        "%s begins at %d: what was before is deleted, and is not exported"
-                                .formatted(partition, begins.get(partition)));
+                        "%s begins at %d: earlier records were deleted before they were exported".formatted(partition, begins.get(partition)));
             }
             if (end.getValue() < from) {
                 throw new OperatorException(
-                        "%s ends at %d, but %d offsets of it are exported: %s has another log"
-                                .formatted(partition, end.getValue(), from, archive));
+                        "%s ends at %d, but %d offsets were already exported: %s holds a different log".formatted(partition, end.getValue(), from, archive));
             }
         }
     }
@@ -223,7 +222,7 @@ public final class LogExport implements AutoCloseable {
                         recordCount,
                         before == null ? 0 : before.cut().recordsSoFar(),
                         byTopic());
-        var _ = archive.create(cut.file(), file); // named by its content: what is there is the same
+        var _ = archive.create(cut.file(), file); // the name is content-addressed, so an existing file is identical
         last = chain.add(cut);
         reports.accept(cut);
         return cut;
@@ -234,7 +233,9 @@ public final class LogExport implements AutoCloseable {
         return ends.getOrDefault(new TopicPartition(record.topic(), record.partition()), 0L);
     }
 
-    /** Whether anything is left to read. */
+    /**
+ * Pauses the partitions that reached their end, and returns whether any have more to read.
+ */
     private boolean pauseAtEnd(Map<TopicPartition, Long> ends) {
         List<TopicPartition> done =
                 ends.entrySet().stream()
@@ -248,8 +249,7 @@ public final class LogExport implements AutoCloseable {
     private static void requireProgress(long heardNs) {
         if (System.nanoTime() - heardNs > SILENCE_MAX.toNanos()) {
             throw new OperatorException(
-                    "the log gives nothing more, although it does not end here: are all its"
-                            + " partitions served?");
+                    "the export stalled before the end of the log; check that all partitions are online");
         }
     }
 

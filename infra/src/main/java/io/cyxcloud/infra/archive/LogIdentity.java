@@ -12,8 +12,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Names the log that an export continues. A reconciliation replaces the derived topics, so each
- * generation is a different log. Blocking; for one thread.
+ * Identifies the log that an export continues. A reconciliation replaces the derived topics, so each generation is a different log. Blocking and not thread-safe.
  */
 final class LogIdentity {
     private static final TopicPartition INTEGRITY =

@@ -27,19 +27,15 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a new Kafka cluster the log that was exported: every record with its key, value, headers,
- * time and partition, in its order. Where {@link Topics#isPositioned positions count}, each has its
- * offset, too; in the other topics the offsets close up, because the marks of transactions between
- * them are gone. Blocking, for one thread.
+ * Restores an exported log into a new Kafka cluster, preserving each record's key, value, headers, timestamp, partition and order. In {@link Topics#isPositioned positioned} topics, offsets are preserved too. In other topics they shift, because transaction markers are not exported. Blocking and not thread-safe.
  */
 public final class LogImport {
     /**
-     * How far it is.
-     *
-     * @param cut the last step that is read
-     * @param recordTotal records of all steps
-     * @param elapsed since the first
-     */
+ * The progress of an import.
+ * @param cut the last step read
+ * @param recordTotal the number of records in all steps
+ * @param elapsed the time since the first step began
+ */
     public record Progress(Cut cut, long recordTotal, Duration elapsed) {
         public long recordsPerSecond() {
             return cut.recordsSoFar() * 1_000_000_000L / Math.max(1, elapsed.toNanos());
@@ -55,10 +51,9 @@ public final class LogImport {
     private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
 
     /**
-     * Prepares one.
-     *
-     * @param reports told after each step
-     */
+ * Prepares an import.
+ * @param reports called after each step
+ */
     public LogImport(CyxConfig.Kafka kafka, Archive archive, Consumer<Progress> reports) {
         this.kafka = kafka;
         this.archive = archive;
@@ -66,12 +61,10 @@ public final class LogImport {
     }
 
     /**
-     * Imports up to the last whole step.
-     *
-     * @return that step
-     * @throws OperatorException when the brokers have a log, or the export is damaged; then the
-     *     next import begins anew
-     */
+ * Imports up to the last consistent step.
+ * @return that step's manifest
+ * @throws OperatorException if the brokers already have a log or the export is damaged; an import cannot be resumed
+ */
     public Cut run() throws IOException, InterruptedException {
         CutChain chain = new CutChain(archive);
         Cut last = chain.lastWhole();
@@ -83,7 +76,7 @@ public final class LogImport {
             write(chain, last);
             log.requireEnds(next);
             try (BrokerLink broker = new BrokerLink(kafka)) {
-                var _ = broker.createTopics(); // those of which nothing is exported
+                var _ = broker.createTopics(); // creates the topics that are not exported
             }
             log.end();
         }
@@ -98,7 +91,7 @@ public final class LogImport {
             producer.flush();
             requireSound();
         } finally {
-            producer.close(Duration.ZERO); // what is not written by now has failed
+            producer.close(Duration.ZERO); // anything still unsent has failed
         }
     }
 
@@ -138,7 +131,9 @@ public final class LogImport {
                 producer);
     }
 
-    /** Up to where it ended: whoever compares positions with the end counts on it. */
+    /**
+ * Pads positioned partitions to their exported end offsets, which readers compare positions with.
+ */
     private void fill(Cut last, KafkaProducer<byte[], byte[]> producer) {
         last.ends()
                 .forEach((topic, ends) -> {
@@ -148,7 +143,9 @@ public final class LogImport {
                 });
     }
 
-    /** Records without content stand where the log has none: every fold passes over them. */
+    /**
+ * Fills an offset gap with empty records, which every fold skips.
+ */
     private void fill(
             TopicPartition partition,
             long upTo,
@@ -179,22 +176,23 @@ public final class LogImport {
                             if (refused == null) {
                                 requireCopied(record, expected, written);
                             } else {
-                                String why = partition + " takes no records: " + refused;
+                                String why = "cannot write to " + partition + ": " + refused;
                                 fail(new OperatorException(again(why), refused));
                             }
                         });
     }
 
-    /** Whether it has its offset and its time. */
+    /**
+ * Verifies that a record kept its offset and timestamp.
+ */
     private void requireCopied(
             ProducerRecord<byte[], byte[]> record, long expected, RecordMetadata written) {
         if (written.hasOffset() && written.offset() != expected) {
             String why =
-                    "somebody else writes to %s, as offset %d came to be %d"
-                            .formatted(record.topic(), expected, written.offset());
+                    "another producer is writing to %s: expected offset %d, got %d".formatted(record.topic(), expected, written.offset());
             fail(new OperatorException(again(why)));
         } else if (written.timestamp() != record.timestamp()) {
-            fail(new OperatorException(again(record.topic() + " gives records times of its own")));
+            fail(new OperatorException(again(record.topic() + " overwrites record timestamps")));
         }
     }
 
@@ -222,23 +220,21 @@ public final class LogImport {
                     Topic<?> topic = known.get(name);
                     if (topic == null) {
                         throw new OperatorException(
-                                name
-                                        + " is not a topic of this software: it is older than the log");
+                                "unknown topic " + name + ": this version of cyxcloud is older than the exported log");
                     }
                     counts.put(topic, ends.size());
                 });
         return counts;
     }
 
-    @SuppressWarnings("NullAway") // Kafka's absent keys and values
+    @SuppressWarnings("NullAway") // Kafka uses null for absent keys and values
     private static byte[] array(@Nullable Bytes content) {
         return content == null ? null : content.toArray();
     }
 
     /**
-     * One request in flight: what is refused is written again before what follows it, whatever
-     * happens to leaders. An import waits for a broker for a minute, and then fails.
-     */
+ * Creates a producer with one request in flight, so that retries preserve order across leader changes. The import fails if a broker is unavailable for a minute.
+ */
     private KafkaProducer<byte[], byte[]> producer() {
         return new KafkaProducer<>(
                 BrokerLink.access(kafka)

@@ -12,7 +12,9 @@ import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import java.util.Optional;
 
-/** The cluster, asked a second time. Blocking, thread-safe. */
+/**
+ * Queries the live cluster to recheck audit findings. Blocking and thread-safe.
+ */
 record AskedAgain(Metadata metadata, StreamWalk walk, NodeShards nodes)
         implements SecondLook.Sources {
     @Override

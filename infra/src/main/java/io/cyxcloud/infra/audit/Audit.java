@@ -22,24 +22,22 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Compares what objects need, what metadata says and what the disks hold, and changes nothing. It
- * trusts neither side: what metadata counts on is looked for on the nodes, and what the nodes have
- * is looked for in metadata. What is found is looked at again before it counts.
- *
- * <p>Objects, chunks and inventories are read in pages, and as many streams at once as a crew has
- * threads, so that its memory does not grow with the cluster. Blocking; for one thread.
+ * A read-only audit that compares objects, metadata and disks. It checks both directions: shards that metadata expects must be on the nodes, and shards on the nodes must be in metadata. Every finding is rechecked before it is reported.
+ * 
+ * <p>Objects, chunks and inventories are read in pages, with a bounded number of concurrent streams, so memory use does not grow with the cluster. Blocking and not thread-safe.
  */
 public final class Audit {
-    /** An acknowledgement is in the log, and folded, well before. */
+    /**
+ * Long enough for an acknowledgement in flight to be logged and folded.
+ */
     private static final Duration SECOND_LOOK_AFTER = Duration.ofSeconds(3);
 
     private static final int BUCKETS_PER_PAGE = 1_000;
 
     /**
-     * What was looked at, and found.
-     *
-     * @param whole whether all was looked at; false when there were too many findings to go on
-     */
+ * The audit's counts and findings.
+ * @param whole whether the audit was complete; false if it stopped because of too many findings
+ */
     public record Result(
             long streams,
             long chunks,
@@ -63,11 +61,10 @@ public final class Audit {
     private final Consumer<Result> progress;
 
     /**
-     * Makes an audit. Owns neither metadata nor client.
-     *
-     * @param deep whether nodes are to read every byte of what objects need
-     * @param progress told about once a second how far it is
-     */
+ * Creates an audit. The caller keeps ownership of the metadata and shard clients.
+ * @param deep whether nodes read and verify every byte of referenced shards
+ * @param progress called about once per second
+ */
     public Audit(
             Metadata metadata,
             ShardClient client,
@@ -82,7 +79,9 @@ public final class Audit {
         this.progress = progress;
     }
 
-    /** Looks at all buckets, and at all that is on the nodes. */
+    /**
+ * Audits all buckets and all node inventories.
+ */
     public Result all() throws InterruptedException {
         Stream<BucketRow> buckets =
                 metadata.bucketPages(new FindBuckets("", "", null, BUCKETS_PER_PAGE))
@@ -92,7 +91,9 @@ public final class Audit {
         return run(buckets.iterator(), nodes.map().nodes());
     }
 
-    /** Looks at what one bucket needs. */
+    /**
+ * Audits the streams that one bucket references.
+ */
     public Result of(BucketRow bucket) throws InterruptedException {
         return run(List.of(bucket).iterator(), List.of());
     }
@@ -105,7 +106,7 @@ public final class Audit {
                 try {
                     walk.walk(buckets.next(), listed);
                 } catch (NoSuchBucketException e) {
-                    // it was deleted meanwhile
+                    // the bucket was deleted during the audit
                 }
             }
             for (NodeInfo member : members) {
@@ -151,7 +152,9 @@ public final class Audit {
         return new Crew(findings, () -> progress.accept(result(findings.all(), false)));
     }
 
-    /** Has a crew look at the streams that are listed. */
+    /**
+ * Submits each listed stream to the worker pool.
+ */
     private final class Listed implements StreamWalk.Visitor {
         private final Crew crew;
 

@@ -2,12 +2,16 @@ package io.cyxcloud.infra.audit;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** How far an audit is. Thread-safe. */
+/**
+ * The progress counters of an audit. Thread-safe.
+ */
 final class AuditCounts {
     final LongAdder streams = new LongAdder();
     final LongAdder chunks = new LongAdder();
 
-    /** Shards of streams that objects need. */
+    /**
+ * Shards of streams that objects reference.
+ */
     final LongAdder shards = new LongAdder();
 
     /** Entries of the nodes' inventories. */

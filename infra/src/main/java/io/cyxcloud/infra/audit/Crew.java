@@ -10,11 +10,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Threads that look, so many at once; the first failure ends it all. One thread gives them their
- * work.
+ * Runs audit tasks with bounded concurrency. The first failure stops the audit. A single thread submits tasks.
  */
 final class Crew implements AutoCloseable {
-    /** Each waits for metadata and for nodes most of the time. */
+    /**
+ * Tasks spend most of their time waiting for metadata and nodes.
+ */
     private static final int LOOKS_AT_ONCE = 16;
 
     private static final Duration PROGRESS_EVERY = Duration.ofSeconds(1);
@@ -27,17 +28,18 @@ final class Crew implements AutoCloseable {
     private long saidNs = System.nanoTime();
 
     /**
-     * Makes a crew.
-     *
-     * @param findings of the looks; stopped when one fails, which ends the others soon
-     * @param progress run about once a second by the thread that gives the work
-     */
+ * Creates a pool.
+ * @param findings stopped when a task fails, which ends the other tasks early
+ * @param progress run about once per second on the submitting thread
+ */
     Crew(Findings findings, Runnable progress) {
         this.findings = findings;
         this.progress = progress;
     }
 
-    /** Has something looked at, when a thread is free; throws what made an earlier look fail. */
+    /**
+ * Submits a task, blocking until a worker is free. Rethrows an earlier task's failure.
+ */
     void run(Runnable look) {
         rethrow();
         free.acquireUninterruptibly();
@@ -46,8 +48,8 @@ final class Crew implements AutoCloseable {
             try {
                 look.run();
             } catch (NoSuchBucketException e) {
-                // deleted meanwhile, and what it needed is not needed any more
-            } catch (Throwable e) { // an error must not pass for a look that found nothing
+                // the bucket was deleted, so its streams are no longer referenced
+            } catch (Throwable e) { // an Error must not look like a check without findings
                 failure.compareAndSet(null, e);
                 findings.stop();
             } finally {
@@ -56,7 +58,9 @@ final class Crew implements AutoCloseable {
         });
     }
 
-    /** Waits for all looks; throws what made one of them fail. */
+    /**
+ * Waits for all tasks and rethrows the first failure.
+ */
     void finish() throws InterruptedException {
         while (!free.tryAcquire(LOOKS_AT_ONCE, PROGRESS_EVERY.toMillis(), TimeUnit.MILLISECONDS)) {
             say();

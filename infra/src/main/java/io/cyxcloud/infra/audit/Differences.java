@@ -12,7 +12,9 @@ import io.cyxcloud.shardstore.inventory.core.Difference.Uncounted;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What a difference between a node's disks and metadata is called in an audit. */
+/**
+ * Converts differences between a node's disks and metadata to audit findings.
+ */
 final class Differences {
     private Differences() {}
 
@@ -31,14 +33,14 @@ final class Differences {
                             use,
                             uncounted.shard(),
                             node,
-                            "last word on it: " + word(uncounted.lastWord()));
+                            "last known state: " + word(uncounted.lastWord()));
             case Misfit misfit ->
                     Finding.ofShard(
                             FindingKind.SHARD_MISFIT,
                             use,
                             misfit.shard(),
                             node,
-                            misfit.onDisk().sizeBytes() + " bytes for " + misfit.sizeBytes());
+                            misfit.onDisk().sizeBytes() + " bytes, expected " + misfit.sizeBytes());
         };
     }
 

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * What was found, each thing once, up to a bound: then there is no use in looking on. Thread-safe.
+ * A bounded, deduplicated set of audit findings. The audit stops when it is full. Thread-safe.
  */
 final class Findings {
     static final int COUNT_MAX = 10_000;
@@ -20,12 +20,16 @@ final class Findings {
         this.identity = identity;
     }
 
-    /** For a walk: each thing once for everybody who needs it, as one may be deleted meanwhile. */
+    /**
+ * Creates a set for scanning. It keeps one finding per referencing object, because any of them may be deleted before the recheck.
+ */
     static Findings ofEachUse() {
         return new Findings(Finding::sighting);
     }
 
-    /** For a report: each thing once, with somebody who needs it if there is one. */
+    /**
+ * Creates a set for reporting. It keeps one finding per subject, preferring one with a referencing object.
+ */
     static Findings ofEachSubject() {
         return new Findings(Finding::subject);
     }
@@ -37,12 +41,16 @@ final class Findings {
         }
     }
 
-    /** Another look failed: there is no use in looking on, either. */
+    /**
+ * Stops the audit after a task has failed.
+ */
     synchronized void stop() {
         stopped = true;
     }
 
-    /** Whether there is no use in looking on. */
+    /**
+ * Returns whether the audit should stop.
+ */
     synchronized boolean isEnded() {
         return stopped || isFull();
     }

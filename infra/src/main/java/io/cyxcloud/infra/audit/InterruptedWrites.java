@@ -37,13 +37,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the shards that a crash cut off, so that repair rebuilds them right after a restart.
- *
- * <p>A write is acknowledged at its quorum while its remaining shards are still in flight. The
- * chunk fold declares those missing only after ten minutes. This check runs once when repair
- * starts: it takes the newest placements in the log, asks the nodes for each unacknowledged shard,
- * and reports the absent ones. A shard that arrives after all is acknowledged as usual, which
- * cancels its repair. One thread uses an instance.
+ * Finds shards whose write a crash interrupted, so that repair rebuilds them right after a restart.
+ * 
+ * <p>A write is acknowledged at its quorum while its remaining shards are still in flight. The chunk fold declares those missing only after ten minutes. This check runs once when repair starts: it takes the newest placements in the log, queries the nodes for each unacknowledged shard, and reports the absent ones. A shard that arrives after all is acknowledged as usual, which cancels its repair. Not thread-safe.
  */
 public final class InterruptedWrites {
     private static final Logger LOG = LoggerFactory.getLogger(InterruptedWrites.class);
@@ -107,7 +103,7 @@ public final class InterruptedWrites {
             LOG.debug("the check for interrupted writes was abandoned");
         } catch (RuntimeException e) {
             LOG.info(
-                    "the check for interrupted writes is left to the chunk fold: {}", e.toString());
+                    "the check for interrupted writes failed; the chunk fold will find missing shards later: {}", e.toString());
         }
     }
 

@@ -10,8 +10,7 @@ import io.cyxcloud.shardstore.inventory.core.ShardPair;
 import io.cyxcloud.shardstore.protocol.ShardRange;
 
 /**
- * Looks at a whole node: all that its disks have beside all that metadata says of it, whoever needs
- * it. Blocking; holds a page of each.
+ * Compares a node's entire inventory with its metadata, whether or not objects reference the shards. Blocking. Holds one page of each side in memory.
  */
 final class NodeAudit {
     private final Metadata metadata;
@@ -24,7 +23,9 @@ final class NodeAudit {
         this.counts = counts;
     }
 
-    /** What metadata knows of a node. */
+    /**
+ * Returns the shards that metadata records for a node.
+ */
     static KnownShards known(Metadata metadata, NodeId node) {
         return new KnownShards(new HeldInMetadata(() -> metadata, node));
     }

@@ -23,17 +23,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What nodes say of their shards, over the network. Blocking, for virtual threads; thread-safe. A
- * node that does not answer is not asked again, until {@link #forgive}.
+ * Queries storage nodes about their shards. An unresponsive node is skipped until {@link #forgive} is called. Thread-safe. Blocking, and intended for virtual threads.
  */
 final class NodeShards {
-    /** A node reads with two threads; more at once would push clients out of its queue. */
+    /**
+ * A node has two read threads. More concurrent requests would crowd clients out of its queue.
+ */
     private static final int ASKED_AT_ONCE_MAX = 4;
 
     private static final long PATIENCE_NS = Duration.ofSeconds(20).toNanos();
     private static final long PAUSE_MS_MIN = 100;
 
-    /** A node did not answer. */
+    /**
+ * Signals that a node did not respond.
+ */
     static final class SilentException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -57,12 +60,16 @@ final class NodeShards {
         return map.get();
     }
 
-    /** Asks again whoever was silent. */
+    /**
+ * Allows unresponsive nodes to be queried again.
+ */
     void forgive() {
         silent.clear();
     }
 
-    /** Whether it is worth asking: not a node that has failed or left, or was silent before. */
+    /**
+ * Returns false for a node that has failed, has left the cluster, or was unresponsive earlier.
+ */
     boolean answers(NodeId node) {
         if (map().node(node).filter(found -> found.health().keepsShards()).isEmpty()) {
             passedOver.add(node);
@@ -71,7 +78,9 @@ final class NodeShards {
         return !silent.containsKey(node);
     }
 
-    /** Whom {@link #answers} held for failed or gone. */
+    /**
+ * Returns the nodes that {@link #answers} skipped as failed or departed.
+ */
     PassedOver passedOver() {
         return passedOver;
     }
@@ -92,7 +101,10 @@ final class NodeShards {
         }
     }
 
-    /** Throws {@link ShardException} CORRUPT or NOT_FOUND when that is what the node says. */
+    /**
+ * Makes the node read and verify a shard.
+ * @throws ShardException CORRUPT or NOT_FOUND, as reported by the node
+ */
     ShardStat verify(NodeId node, ShardId shard) {
         return ask(node, at -> client.verify(node, at, shard));
     }

@@ -20,28 +20,35 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is left of something that was found: an acknowledgement may have been on its way, an object
- * or a shard may have been deleted between two questions. What has become another difference is
- * told as that. Blocking, thread-safe.
+ * Rechecks a finding to filter out races: an acknowledgement may have been in flight, or an object or shard may have been deleted between two queries. A finding that has turned into a different one is reported as that one. Blocking and thread-safe.
  */
 final class SecondLook {
-    /** What is asked again. Blocking, thread-safe. */
+    /**
+ * The queries that a recheck makes. Blocking and thread-safe.
+ */
     interface Sources {
         boolean isNeeded(StreamUse use);
 
-        /** Empty when metadata has no placement of it, or it was released. */
+        /**
+ * Returns a chunk's location, or empty if it has no placement or was released.
+ */
         Optional<ChunkLocation> chunk(ChunkId chunk);
 
-        /** What the index of what metadata knows of a node says. */
+        /**
+ * Returns the shard's entry in metadata's per-node index.
+ */
         Optional<HeldShard> held(NodeId node, ShardId shard);
 
-        /** Throws {@link NodeShards.SilentException} when the node does not answer. */
+        /**
+ * Returns the shard's status on the node.
+ * @throws NodeShards.SilentException if the node does not respond
+ */
         Optional<ShardStat> stat(NodeId node, ShardId shard);
 
         /**
-         * Has the node read all of it; false when that is corrupt or gone. Throws {@link
-         * NodeShards.SilentException} when the node does not answer.
-         */
+ * Makes the node read the entire shard. Returns false if it is corrupt or missing.
+ * @throws NodeShards.SilentException if the node does not respond
+ */
         boolean isSound(NodeId node, ShardId shard);
 
         ClusterMap map();
@@ -53,14 +60,16 @@ final class SecondLook {
         this.sources = sources;
     }
 
-    /** What is to be told of it; nothing when there is no difference any more. */
+    /**
+ * Returns the findings to report, or an empty list if the difference is gone.
+ */
     List<Finding> left(Finding finding) {
         ChunkId chunk = finding.chunk();
         NodeId node = finding.node();
         try {
             return switch (finding.kind()) {
-                case SHARD_CORRUPT -> List.of(finding); // no acknowledgement mends bytes
-                case NODE_SILENT -> List.of(finding); // what it has was not compared
+                case SHARD_CORRUPT -> List.of(finding); // a late acknowledgement cannot explain corruption
+                case NODE_SILENT -> List.of(finding); // the node's shards were not compared
                 case CHUNK_UNKNOWN, BELOW_QUORUM, INCOMPLETE, MISPLACED, OUTSIDE_REGION ->
                         chunk == null ? List.of(finding) : ofChunk(finding.use(), chunk);
                 case SHARD_ABSENT, SHARD_UNCOUNTED, SHARD_MISFIT ->
@@ -69,7 +78,7 @@ final class SecondLook {
                                 : ofShard(finding.use(), new ShardId(chunk, finding.index()), node);
             };
         } catch (NodeShards.SilentException e) {
-            return List.of(finding); // nothing says that it is not so
+            return List.of(finding); // the finding could not be disproved
         } catch (NoSuchBucketException e) {
             return List.of();
         }
@@ -86,7 +95,9 @@ final class SecondLook {
         return new ChunkCheck(sources.map()).check(use, chunk, location.orElse(null));
     }
 
-    /** What was called lost may have been called corrupt; then both say that it is no good. */
+    /**
+ * A shard recorded as gone may have been reported corrupt. If it is corrupt, disk and metadata agree.
+ */
     private boolean isCalledCorruptAndIs(NodeId node, Difference difference) {
         return difference instanceof Uncounted uncounted
                 && isCalledGone(node, uncounted)
@@ -97,19 +108,21 @@ final class SecondLook {
         if (uncounted.lastWord() != null) {
             return uncounted.lastWord() == ShardState.GONE;
         }
-        // of what objects need, what is gone is not listed
+        // chunk locations omit shards that are gone, so use the index
         return sources.held(node, uncounted.shard())
                 .filter(held -> held.state() == ShardState.GONE)
                 .isPresent();
     }
 
-    /** Metadata is asked first: what it counts on by then was on a disk before. */
+    /**
+ * Queries metadata before the disk: a shard that metadata expects must have been written earlier.
+ */
     private List<Finding> ofShard(@Nullable StreamUse use, ShardId shard, NodeId node) {
         if (use != null && !sources.isNeeded(use)) {
             return List.of();
         }
         Optional<ChunkLocation> location = sources.chunk(shard.chunk());
-        // what objects need is not looked for in the index, which may be wrong
+        // for referenced shards use the chunk location, because the index may be wrong
         Optional<HeldShard> known =
                 use == null
                         ? sources.held(node, shard)
@@ -123,7 +136,7 @@ final class SecondLook {
         if (use != null) {
             return check(use, shard.chunk(), location);
         }
-        // nobody may ever have committed the rest of the chunk
+        // the rest of the chunk may never have been committed
         return location.filter(found -> found.health().missing().contains(shard.index())).stream()
                 .flatMap(found -> ChunkCheck.lost(null, found).stream())
                 .toList();

@@ -26,8 +26,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Looks at one stream: what metadata says of its chunks, and what the nodes that it names have of
- * them. Blocking, thread-safe; holds the rows of some hundred chunks.
+ * Audits one stream by comparing its chunk metadata with the shards on the nodes. Blocking and thread-safe. Holds a few hundred chunk rows in memory.
  */
 final class StreamAudit {
     private static final int CHUNKS_AT_ONCE = 200;
@@ -38,8 +37,9 @@ final class StreamAudit {
     private final boolean deep;
 
     /**
-     * @param deep whether nodes are to read every byte
-     */
+ * Creates a stream audit.
+ * @param deep whether nodes read and verify every byte
+ */
     StreamAudit(Metadata metadata, NodeShards nodes, AuditCounts counts, boolean deep) {
         this.metadata = metadata;
         this.nodes = nodes;
@@ -92,7 +92,9 @@ final class StreamAudit {
                 location.shardSizeBytes());
     }
 
-    /** What a chunk's location says of one of its shards on a node. */
+    /**
+ * Returns the location's entry for a shard on a node, if there is one.
+ */
     static Optional<HeldShard> held(ChunkLocation location, ShardId shard, NodeId node) {
         return location.shards().stream()
                 .filter(found -> found.index() == shard.index() && found.node().equals(node))

@@ -25,20 +25,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams that a bucket needs: of all versions of its objects, and of the parts of uploads that
- * go on. What lies in the history only is not listed anywhere, and is met on the nodes. Blocking,
- * thread-safe; holds a page at a time.
+ * Lists the streams that a bucket references: those of all object versions and of the parts of in-progress uploads. Streams that only history references are not listed; the node audit covers them. Blocking and thread-safe. Holds one page in memory.
  */
 final class StreamWalk {
     private static final int PAGE = 1_000;
 
-    /** What to do with what is listed. */
+    /**
+ * Receives the listed versions and uploads.
+ */
     interface Visitor {
         void version(BucketRow bucket, ListedVersion version);
 
         void upload(BucketRow bucket, ListedUpload upload);
 
-        /** Whether there is no use in going on. */
+        /**
+ * Returns whether the scan should stop.
+ */
         boolean isFull();
     }
 
@@ -77,7 +79,9 @@ final class StreamWalk {
         }
     }
 
-    /** What a version needs now; nothing when it is gone. */
+    /**
+ * Returns the streams that a version references now, or an empty list if it was deleted.
+ */
     List<StreamUse> uses(BucketRow bucket, String key, VersionName version) {
         ObjectRow row = metadata.find(bucket.bucket(), key, version).row();
         return row == null
@@ -89,12 +93,16 @@ final class StreamWalk {
                         .toList();
     }
 
-    /** A page of an upload's parts behind one; empty when the upload is gone. */
+    /**
+ * Returns a page of an upload's parts after the given number, or empty if the upload is gone.
+ */
     Optional<PartPage> parts(BucketId bucket, String key, UploadId upload, int afterPart) {
         return metadata.parts(bucket, key, upload, afterPart, PAGE);
     }
 
-    /** Whether it is still so that the stream is needed there. */
+    /**
+ * Returns whether the version or part still references the stream.
+ */
     boolean isStill(StreamUse use) {
         return switch (use) {
             case StreamUse.OfVersion of -> {

@@ -7,25 +7,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.KafkaFuture;
 
-/** Waits for what the brokers answer an administrator. */
+/**
+ * Waits for the results of Kafka admin client calls.
+ */
 public final class AdminAnswers {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
 
     private AdminAnswers() {}
 
     /**
-     * The answer.
-     *
-     * @throws LogUnavailableException when it is a failure, or does not come in time
-     */
+ * Returns the future's result.
+ * @throws LogUnavailableException if the call fails or times out
+ */
     public static <T> T get(KafkaFuture<T> answer) throws InterruptedException {
         try {
             return answer.get(ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
-            throw new LogUnavailableException("the broker says " + e.getCause(), e);
+            throw new LogUnavailableException("the broker returned an error: " + e.getCause(), e);
         } catch (TimeoutException e) {
             throw new LogUnavailableException(
-                    "the broker does not answer in " + ANSWER_MAX.toSeconds() + " s", e);
+                    "the broker did not respond within " + ANSWER_MAX.toSeconds() + " s", e);
         }
     }
 }

@@ -20,10 +20,9 @@ public record BrokerDisk(
     private static final long WARNING_BYTES_HIGH = 4L << 30;
 
     /**
-     * The free space that is kept for reads, deletes and heartbeats.
-     *
-     * @param configuredBytes {@code kafka.diskFreeMin}; 0 derives it from the size of the disk
-     */
+ * Returns the free space that is reserved for reads, deletes and heartbeats.
+ * @param configuredBytes {@code kafka.diskFreeMin}; 0 derives it from the size of the disk
+ */
     public static long freeBytesMin(long totalBytes, long configuredBytes) {
         return configuredBytes > 0
                 ? configuredBytes
@@ -32,18 +31,24 @@ public record BrokerDisk(
                         Math.clamp(totalBytes / 32, FREE_BYTES_LOW, FREE_BYTES_HIGH));
     }
 
-    /** Whether new objects are rejected. */
+    /**
+ * Returns whether new objects are rejected.
+ */
     public boolean isFull() {
         return freeBytes < freeBytesMin;
     }
 
-    /** Whether an operator should act before the disk is full. */
+    /**
+ * Returns whether an operator should act before the disk is full.
+ */
     public boolean isLow() {
         return freeBytes
                 < Math.max(3 * freeBytesMin, Math.min(totalBytes / 10, WARNING_BYTES_HIGH));
     }
 
-    /** The free space and its consequence, in one line. */
+    /**
+ * Describes the free space and its consequence in one line.
+ */
     public String finding() {
         return "broker %d has %d of %d MiB free in %s; new objects %s below %d MiB"
                 .formatted(
@@ -55,13 +60,17 @@ public record BrokerDisk(
                         freeBytesMin >> MIB_BITS);
     }
 
-    /** What an operator does about a low disk. */
+    /**
+ * Returns the advice for an operator whose disk is low.
+ */
     public static String remedy() {
         return "free space on that file system or grow it; if storage nodes share it, delete"
                 + " objects and run 'cyxcloud history trim'";
     }
 
-    /** The alert for a low or full disk. */
+    /**
+ * Returns an alert if the disk is low or full.
+ */
     public Optional<Alert> alert() {
         return isLow()
                 ? Optional.of(

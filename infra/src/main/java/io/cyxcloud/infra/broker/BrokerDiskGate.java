@@ -28,7 +28,7 @@ public final class BrokerDiskGate implements AutoCloseable {
     private final BrokerDisks disks;
     private final Thread thread;
     private volatile @Nullable BrokerDisk full;
-    private boolean failing; // of the polling thread
+    private boolean failing; // confined to the polling thread
 
     /** Polls once, so that a restarted gateway does not accept writes on a full disk. */
     public BrokerDiskGate(CyxConfig.Kafka config) {

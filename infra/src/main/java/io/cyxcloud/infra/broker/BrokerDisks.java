@@ -30,10 +30,9 @@ public final class BrokerDisks implements AutoCloseable {
     }
 
     /**
-     * The log directories that hold CyxCloud's partitions, on the brokers that respond. Blocks.
-     *
-     * @throws LogUnavailableException if no broker responds, or the request is denied
-     */
+ * Returns the log directories that hold CyxCloud's partitions, on the brokers that respond. Blocks.
+ * @throws LogUnavailableException if no broker responds, or the request is denied
+ */
     public List<BrokerDisk> read() throws InterruptedException {
         var cluster = admin.describeCluster(new DescribeClusterOptions().timeoutMs(TIMEOUT_MS));
         List<Integer> brokers = AdminAnswers.get(cluster.nodes()).stream().map(Node::id).toList();

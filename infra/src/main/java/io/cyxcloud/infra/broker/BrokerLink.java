@@ -24,7 +24,9 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An administrator's connection to the brokers: waits for them, makes the catalogue's topics. */
+/**
+ * An admin connection to the brokers. Waits for them to start and creates the catalogue's topics.
+ */
 public final class BrokerLink implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerLink.class);
     private static final Duration ATTEMPT_MAX = Duration.ofSeconds(5);
@@ -39,7 +41,9 @@ public final class BrokerLink implements AutoCloseable {
         this(config, new StartupWatch(config.waitMax(), LOG::info));
     }
 
-    /** Waits, and reports progress, through {@code startup}. */
+    /**
+ * Creates a link that waits and reports progress through {@code startup}.
+ */
     public BrokerLink(CyxConfig.Kafka config, StartupWatch startup) {
         this.config = config;
         this.startup = startup;
@@ -54,17 +58,23 @@ public final class BrokerLink implements AutoCloseable {
                                                 500)));
     }
 
-    /** How the event log's clients reach the brokers. */
+    /**
+ * Returns the connection settings for event log clients.
+ */
     public static KafkaAccess access(CyxConfig.Kafka config) {
         return new KafkaAccess(config.bootstrapServers(), config.properties());
     }
 
-    /** Waits for a broker that answers, {@code kafka.waitMax} at most. */
+    /**
+ * Waits up to {@code kafka.waitMax} for a broker to respond.
+ */
     public void awaitBroker() throws InterruptedException {
-        await("no broker answers at " + config.bootstrapServers(), () -> names() != null);
+        await("no broker responds at " + config.bootstrapServers(), () -> names() != null);
     }
 
-    /** Waits until so many brokers are registered; {@code kafka.waitMax} at most for each. */
+    /**
+ * Waits until {@code count} brokers are registered, up to {@code kafka.waitMax} for each.
+ */
     public void awaitBrokers(int count) throws InterruptedException {
         startup.await(() -> {
             int registered = 0;
@@ -81,24 +91,21 @@ public final class BrokerLink implements AutoCloseable {
         });
     }
 
-    /** Waits until every topic of the catalogue is there, {@code kafka.waitMax} at most. */
+    /**
+ * Waits up to {@code kafka.waitMax} until all topics of the catalogue exist.
+ */
     public void awaitTopics() throws InterruptedException {
         await(
-                "an import of the log has not ended at %s (when it was cut off: %s)"
-                        .formatted(config.bootstrapServers(), TopicDefinition.BEGIN_ANEW),
+                "an import of the log has not finished at %s (if it was interrupted, %s)".formatted(config.bootstrapServers(), TopicDefinition.BEGIN_ANEW),
                 () -> !names().contains(TopicDefinition.IMPORT_UNFINISHED));
         await(
-                "the topics are not at "
-                        + config.bootstrapServers()
-                        + " ('cyxcloud topics create' makes them)",
+                "topics are missing at " + config.bootstrapServers() + " (run 'cyxcloud topics create')",
                 () -> missing().isEmpty());
     }
 
     /**
-     * Makes the topics that are not there yet, and returns their names, sorted, when they take
-     * records. For new ones it waits until there are as many brokers as replicas, {@code
-     * kafka.waitMax} at most. Topics of earlier versions learn to take records of today's size.
-     */
+ * Creates the missing topics and returns their sorted names once they accept records. Before creating any, waits up to {@code kafka.waitMax} for as many brokers as there are replicas. Also raises the record size limit of topics that earlier versions created.
+ */
     public List<String> createTopics() throws InterruptedException {
         Set<String> created = new TreeSet<>();
         await(
@@ -143,7 +150,9 @@ public final class BrokerLink implements AutoCloseable {
                 || failure.getCause() instanceof TopicExistsException;
     }
 
-    /** Every topic of the catalogue and its partitions; 0 when it is not there. */
+    /**
+ * Returns the partition count of each catalogue topic, or 0 if the topic does not exist.
+ */
     public Map<Topic<?>, Integer> partitionCounts() throws InterruptedException {
         try {
             Set<String> present = names();
@@ -216,7 +225,7 @@ public final class BrokerLink implements AutoCloseable {
                 config.bootstrapServers()
                         + ": "
                         + (cause == null || cause.getMessage() == null
-                                ? "no answer in time"
+                                ? "the request timed out"
                                 : cause.getMessage()),
                 e);
     }

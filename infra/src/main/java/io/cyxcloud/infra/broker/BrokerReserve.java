@@ -28,7 +28,9 @@ final class BrokerReserve implements AutoCloseable {
     /** Kafka rewrites checkpoints and indexes at startup. */
     private static final long START_FREE_BYTES_MIN = 1 << 20;
 
-    /** Space that shrinks faster between two polls would swallow the reserve too. */
+    /**
+ * If free space drops by more than this between polls, a released reserve would be consumed too.
+ */
     private static final long SLOW_BYTES_MAX = 256 << 10;
 
     private final Path directory;
@@ -66,7 +68,9 @@ final class BrokerReserve implements AutoCloseable {
         }
     }
 
-    /** Starts to maintain the reserve. */
+    /**
+ * Starts the thread that maintains the reserve.
+ */
     void start() {
         thread.start();
     }

@@ -22,19 +22,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A Kafka broker and its KRaft controller in this process. It formats its folder when that is new;
- * the cluster id is generated then and stays. One instance a process.
+ * A Kafka broker and its KRaft controller, embedded in this process. A new data directory is formatted on first start, which also fixes the cluster id. One instance per process.
  */
 public final class BrokerServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerServer.class);
 
-    /** Of each partition, where there are as many brokers. */
+    /**
+ * The replication factor, if there are enough brokers.
+ */
     private static final int REPLICAS_MAX = 3;
 
     /**
-     * So long the end of a transaction waits for a silent broker before it goes to the new leader.
-     * Its stream thread waits with it, and in a rebalance all others wait for that one.
-     */
+ * How long a transaction's completion waits for an unresponsive broker before trying the new leader. The stream thread blocks meanwhile, and during a rebalance all others wait for it.
+ */
     private static final String PEER_ANSWER_MS_MAX = "5000";
 
     private static final String CONTROLLER_LISTENER = "CONTROLLER";
@@ -50,7 +50,9 @@ public final class BrokerServer implements AutoCloseable {
         this.reserve = reserve;
     }
 
-    /** Starts the broker and returns when it takes clients. */
+    /**
+ * Starts the broker and returns once it accepts clients.
+ */
     public static BrokerServer start(CyxConfig.Broker config) {
         Path folder = config.dataDir().toAbsolutePath();
         BrokerReserve reserve;
@@ -67,7 +69,7 @@ public final class BrokerServer implements AutoCloseable {
                 DurableFiles.syncTree(folder);
             }
         } catch (IOException e) {
-            throw new OperatorException("broker folder " + folder + " cannot be written: " + e, e);
+            throw new OperatorException("cannot write to the broker directory " + folder + ": " + e, e);
         }
         RequestHistograms.register();
         KafkaRaftServer server =
@@ -79,7 +81,9 @@ public final class BrokerServer implements AutoCloseable {
         return new BrokerServer(server, reserve);
     }
 
-    /** An id for the brokers of a new cluster. */
+    /**
+ * Generates the id for a new Kafka cluster.
+ */
     public static String newClusterId() {
         return Uuid.randomUuid().toString();
     }
@@ -89,7 +93,9 @@ public final class BrokerServer implements AutoCloseable {
         server.awaitShutdown();
     }
 
-    /** Stops in order: logs are flushed and marked clean. */
+    /**
+ * Shuts down gracefully, flushing the logs and marking them clean.
+ */
     @Override
     public void close() {
         reserve.close();
@@ -103,7 +109,7 @@ public final class BrokerServer implements AutoCloseable {
      */
     static void format(CyxConfig.Broker config, Path folder) throws IOException {
         if (config.voters().size() > 1 && config.clusterId().isEmpty()) {
-            throw new OperatorException("broker.clusterId: several brokers need the same one");
+            throw new OperatorException("broker.clusterId must be set to the same value on all brokers");
         }
         Path staging = folder.resolve(FORMAT_STAGING);
         Formatter formatter =
@@ -178,27 +184,26 @@ public final class BrokerServer implements AutoCloseable {
                         Map.entry("transaction.state.log.replication.factor", replicas),
                         Map.entry("transaction.state.log.num.partitions", "4"),
                         Map.entry("transaction.state.log.min.isr", replicasInSyncMin),
-                        // what a killed process had begun holds up its partitions' next owner
+                        // a killed process's open transactions block the next owner of its partitions
                         Map.entry(
                                 "transaction.abort.timed.out.transaction.cleanup.interval.ms",
                                 "1000"),
                         Map.entry("share.coordinator.state.topic.replication.factor", replicas),
                         Map.entry("share.coordinator.state.topic.min.isr", replicasInSyncMin),
-                        // a broker that is silent for so long leads no partition any more; and one
-                        // that starts again waits until its former self is given up
+                        // an unresponsive broker loses leadership after this time, and a restarted broker waits this long for its old session to expire
                         Map.entry("broker.session.timeout.ms", brokers > 1 ? "6000" : "3000"),
                         Map.entry("broker.heartbeat.interval.ms", brokers > 1 ? "1000" : "500"),
-                        // the partitions of a killed process wait this long for another owner
+                        // the partitions of a killed process wait this long for a new owner
                         Map.entry("group.min.session.timeout.ms", "3000"),
                         Map.entry("group.streams.min.session.timeout.ms", "5000"),
                         Map.entry("group.streams.session.timeout.ms", "8000"),
-                        // members learn with a heartbeat what they own: a start takes two or three
+                        // members receive assignments through heartbeats, and startup takes two or three
                         Map.entry("group.streams.min.heartbeat.interval.ms", "300"),
                         Map.entry("group.streams.heartbeat.interval.ms", "300"),
-                        // one broker: no wait for others that might join a group at start
+                        // do not wait for more members when a group first forms
                         Map.entry("group.initial.rebalance.delay.ms", "0"),
                         Map.entry("group.streams.initial.rebalance.delay.ms", "0"),
-                        // the controller would write and sync an empty record twice a second
+                        // otherwise the controller writes and syncs an empty record twice a second
                         Map.entry("metadata.max.idle.interval.ms", "0"),
                         // by default a broker exits when its peers take over a minute to start
                         Map.entry(
@@ -212,7 +217,7 @@ public final class BrokerServer implements AutoCloseable {
                         // the default cleaner buffer takes 128 MiB of the heap
                         Map.entry("log.cleaner.dedupe.buffer.size", "16777216"),
                         Map.entry("message.max.bytes", String.valueOf(Topics.RECORD_BYTES_MAX)),
-                        // one broker has nobody to hand over to
+                        // a single broker has no peer to hand leadership to
                         Map.entry("controlled.shutdown.enable", String.valueOf(brokers > 1))));
         if (brokers > 1) {
             properties.setProperty("request.timeout.ms", PEER_ANSWER_MS_MAX);

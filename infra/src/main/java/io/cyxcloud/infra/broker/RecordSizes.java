@@ -12,9 +12,13 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** Lets topics that earlier versions made take records of {@link Topics#RECORD_BYTES_MAX}. */
+/**
+ * Raises the record size limit of topics that earlier versions created to {@link Topics#RECORD_BYTES_MAX}.
+ */
 final class RecordSizes {
-    /** Of the catalogue, and what Kafka Streams keeps of folded rows. */
+    /**
+ * Matches the catalogue's topics and the Kafka Streams changelogs.
+ */
     private static final Pattern OURS = Pattern.compile("cyx\\..*|cyx-.*-changelog");
 
     private RecordSizes() {}

@@ -5,9 +5,7 @@ import java.util.Map;
 import org.apache.kafka.server.metrics.KafkaMetricsGroup;
 
 /**
- * Has the broker sample the times of its frequent requests evenly, in arrays. Left to itself it
- * prefers recent samples, in skip lists whose nodes live for a minute and are most of what its
- * collector copies. The percentiles that JMX has of these are thus since the start.
+ * Makes the broker use uniform, array-based histograms for its frequent requests. Kafka's default biased histograms use skip lists whose nodes live for a minute and dominate garbage collection copying. As a result, the JMX percentiles for these requests cover the time since startup.
  */
 final class RequestHistograms {
     private static final List<String> REQUESTS =
@@ -38,7 +36,9 @@ final class RequestHistograms {
 
     private RequestHistograms() {}
 
-    /** Before the broker is made: it takes those that it finds under their names. */
+    /**
+ * Registers the histograms. Must run before the broker is created, which reuses them by name.
+ */
     static void register() {
         KafkaMetricsGroup group = new KafkaMetricsGroup("kafka.network", "RequestMetrics");
         for (String request : REQUESTS) {

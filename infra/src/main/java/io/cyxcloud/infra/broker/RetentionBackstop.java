@@ -32,7 +32,9 @@ import org.slf4j.LoggerFactory;
 public final class RetentionBackstop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RetentionBackstop.class);
 
-    /** Kafka's default {@code segment.ms} and a day: a record outlives its retention by less. */
+    /**
+ * Kafka's default {@code segment.ms} plus a day. A record normally outlives its retention by less.
+ */
     private static final Duration SEGMENT_AGE_MAX = Duration.ofDays(8);
 
     private final ScheduledExecutorService timer =

@@ -18,9 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits until every partition has a leader that takes records. A new topic has a name before that,
- * and a writer with several requests in flight must not meet it then: the first is refused, the
- * second taken, and the first one's retries are out of order for ever (KAFKA-15591).
+ * Waits until every partition has a leader that accepts records. A new topic is listed before then. A producer with several requests in flight must not write yet: if the first is rejected and the second accepted, retries of the first stay out of order forever (KAFKA-15591).
  */
 public final class ServedTopics {
     private static final Logger LOG = LoggerFactory.getLogger(ServedTopics.class);
@@ -30,16 +28,17 @@ public final class ServedTopics {
     private ServedTopics() {}
 
     /**
-     * Where each partition ends, once all leaders say so.
-     *
-     * @throws OperatorException when no further leader has responded for a minute
-     */
+ * Returns each partition's end offset once all leaders respond.
+ * @throws OperatorException if no additional leader has responded for a minute
+ */
     public static Map<TopicPartition, Long> awaitEnds(Admin admin, Collection<String> topics)
             throws InterruptedException {
         return awaitEnds(admin, topics, new StartupWatch(STALL_MAX, LOG::info));
     }
 
-    /** The same, for as long as {@code startup} sees progress. */
+    /**
+ * Returns the end offsets, waiting for as long as {@code startup} sees progress.
+ */
     static Map<TopicPartition, Long> awaitEnds(
             Admin admin, Collection<String> topics, StartupWatch startup)
             throws InterruptedException {
@@ -58,7 +57,9 @@ public final class ServedTopics {
         return ends;
     }
 
-    /** Adds the end offsets that are known to {@code ends}, also when others are not. */
+    /**
+ * Adds the available end offsets to {@code ends}, even if others are unavailable.
+ */
     private static void readEnds(
             Admin admin, Collection<String> topics, Map<TopicPartition, Long> ends)
             throws InterruptedException, ExecutionException, TimeoutException {

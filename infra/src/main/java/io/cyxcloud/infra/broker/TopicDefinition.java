@@ -7,29 +7,43 @@ import java.time.Duration;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
 
-/** How the catalogue's topics are made on the brokers. Pure. */
+/**
+ * Defines the Kafka configuration of the catalogue's topics. Pure.
+ */
 public final class TopicDefinition {
-    /** How large a record may be. */
+    /**
+ * The topic setting for the maximum record size.
+ */
     static final String RECORD_SIZE = "max.message.bytes";
 
-    /** Who stamps the records of a topic: the broker, or whoever writes them. */
+    /**
+ * The topic setting that selects broker or producer timestamps.
+ */
     public static final String STAMPED_BY = "message.timestamp.type";
 
-    /** Of {@link #STAMPED_BY}: records keep the times that they come with. */
+    /**
+ * The {@link #STAMPED_BY} value with which records keep their producer's timestamps.
+ */
     public static final String BY_WRITER = "CreateTime";
 
-    /** There while the log is imported, and when that was cut off: no role starts then. */
+    /**
+ * A marker topic that exists during an import and after an interrupted one. It keeps all roles from starting.
+ */
     public static final String IMPORT_UNFINISHED = "cyx.import-unfinished";
 
-    /** What an operator does with brokers that have half a log. */
+    /**
+ * The advice for an operator whose brokers hold a partially imported log.
+ */
     public static final String BEGIN_ANEW =
-            "stop the brokers, delete their folders, start them, and import again";
+            "stop the brokers, delete their data directories, start them, and import again";
 
     static final Duration KEPT_DAYS = Duration.ofDays(3);
 
     private TopicDefinition() {}
 
-    /** A new cluster's. */
+    /**
+ * Returns the definition of a topic for a new cluster.
+ */
     static NewTopic of(Topic<?> topic, CyxConfig.Kafka config) {
         int partitions =
                 switch (topic.spread()) {
@@ -40,12 +54,16 @@ public final class TopicDefinition {
         return of(topic, partitions, stampedBy(topic), config);
     }
 
-    /** What {@link #STAMPED_BY} is in a topic that is in use. */
+    /**
+ * Returns a topic's {@link #STAMPED_BY} value in normal operation.
+ */
     public static String stampedBy(Topic<?> topic) {
         return Topics.isStampedByBroker(topic) ? "LogAppendTime" : BY_WRITER;
     }
 
-    /** One that takes records with the times that they had. */
+    /**
+ * Returns the definition of a topic that preserves imported timestamps.
+ */
     public static NewTopic forImport(Topic<?> topic, int partitions, CyxConfig.Kafka config) {
         return of(topic, partitions, BY_WRITER, config);
     }
@@ -56,7 +74,9 @@ public final class TopicDefinition {
                 .configs(settings(topic, stampedBy, config.replicationFactor()));
     }
 
-    /** The settings of a topic that is in use, by Kafka's names. */
+    /**
+ * Returns a topic's Kafka settings in normal operation.
+ */
     public static Map<String, String> settings(Topic<?> topic, int replicas) {
         return settings(topic, stampedBy(topic), replicas);
     }
@@ -76,8 +96,7 @@ public final class TopicDefinition {
                 "delete",
                 STAMPED_BY,
                 stampedBy,
-                // what is derived carries the time that a broker stamped, even if that broker's
-                // clock was ahead
+                // derived records carry their source's broker timestamp, even if that broker's clock was ahead
                 "message.timestamp.after.max.ms",
                 String.valueOf(Long.MAX_VALUE),
                 "min.insync.replicas",

@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Runs a Kafka broker in this process. */
-@Command(name = "broker", description = "Run a Kafka broker, formatted on first start.")
+@Command(name = "broker", description = "Run a Kafka broker (formats its storage on first start).")
 public final class BrokerCommand implements Callable<Integer> {
     @Mixin private RoleOptions role = new RoleOptions();
 

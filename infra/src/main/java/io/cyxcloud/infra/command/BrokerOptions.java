@@ -13,33 +13,36 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Which broker a command asks that looks into a cluster from outside. */
+/**
+ * The options with which a client command connects to a cluster's brokers.
+ */
 final class BrokerOptions {
     @Option(
             names = "--bootstrap",
             paramLabel = "HOST:PORT",
-            description = "Broker. Default: that of the dev cluster of --data.")
+            description = "Broker address (default: that of the dev cluster in --data).")
     private @Nullable String bootstrap;
 
     @Option(
             names = "--data",
             paramLabel = "DIR",
             defaultValue = "data",
-            description = "Folder of a dev cluster (default: ${DEFAULT-VALUE}).")
+            description = "Data directory of a dev cluster (default: ${DEFAULT-VALUE}).")
     private Path data = Path.of("data");
 
     @Mixin private ConfigOptions config = new ConfigOptions();
 
     /**
-     * Waits, for seconds, for a broker that has the topics.
-     *
-     * @param command whose word it is that the wait is short
-     */
+ * Waits a few seconds for a broker that has the topics, and returns the Kafka configuration.
+ * @param command the command name, reported as the source of the short wait limit
+ */
     CyxConfig.Kafka awaited(String command) throws InterruptedException {
         return awaitedCluster(command).kafka();
     }
 
-    /** The same, with the way to metadata and the certificate to ask it with. */
+    /**
+ * Waits in the same way, and returns the full configuration, including metadata addresses and TLS files.
+ */
     CyxConfig awaitedCluster(String command) throws InterruptedException {
         CyxConfig loaded = awaitedBroker(command);
         try (BrokerLink broker = new BrokerLink(loaded.kafka())) {
@@ -48,7 +51,9 @@ final class BrokerOptions {
         return loaded;
     }
 
-    /** Waits, for seconds, for a broker, whatever topics it has. */
+    /**
+ * Waits a few seconds for a broker, without requiring any topics.
+ */
     CyxConfig awaitedBroker(String command) throws InterruptedException {
         CyxConfig loaded = load(command);
         SchemaSection.learn(loaded);
@@ -58,17 +63,23 @@ final class BrokerOptions {
         return loaded;
     }
 
-    /** The folder of a dev cluster, whether there is one or not. */
+    /**
+ * Returns the dev cluster's directory, which may not exist.
+ */
     Path data() {
         return data;
     }
 
-    /** The configuration, without asking anybody. */
+    /**
+ * Loads the configuration without contacting the cluster.
+ */
     CyxConfig load(String command) {
         return loader(command, DevFolder.operator(data)).load();
     }
 
-    /** The same for who does a gateway's work. */
+    /**
+ * Returns a configuration loader that uses the gateway's certificate.
+ */
     ConfigLoader ofGateway(String command) {
         return loader(command, DevFolder.gateway(data));
     }

@@ -27,40 +27,39 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** What an operator does to a bucket as a whole. */
-@Command(name = "bucket", description = "Do something to a bucket as a whole.")
+/**
+ * Operator commands for buckets: quotas and point-in-time restore.
+ */
+@Command(name = "bucket", description = "Manage buckets: quotas and point-in-time restore.")
 @SuppressWarnings("NullAway.Init") // picocli sets the field
 public final class BucketsCommand {
     @Spec private CommandSpec spec;
 
     @Command(
             name = "rewind",
-            description = "Make a bucket's objects what they were at a time inside the history.",
+            description = "Restore a bucket's objects to a point in time within the history window.",
             footer = {
-                "What is gone or was written over is written again, as a new version with the same"
-                        + " bytes, metadata and tags; what was added is deleted. A key that is"
-                        + " written meanwhile stays as it is. Run it again: what is done is not"
-                        + " done twice.",
-                "Exit code: 0 all is what it was, or would be; 1 failed, or not all is."
+                "Deleted or overwritten objects are written again as new versions with the same data, metadata and tags. Objects added since then are deleted. Keys written during the restore are left unchanged. The command is safe to repeat.",
+                "Exit code: 0 if everything was restored (or would be, with --dry-run); 1 if the restore failed or is incomplete."
             })
     int rewind(
             @Mixin BrokerOptions broker,
-            @Parameters(paramLabel = "BUCKET", description = "The bucket.") String name,
+            @Parameters(paramLabel = "BUCKET", description = "Bucket name.") String name,
             @Option(
                             names = "--to",
                             required = true,
                             paramLabel = "T",
-                            description = "The time (ISO-8601, or ms since 1970).")
+                            description = "Time to restore to (ISO-8601 or Unix milliseconds).")
                     String to,
             @Option(
                             names = "--prefix",
                             paramLabel = "P",
                             defaultValue = "",
-                            description = "Only keys that begin so.")
+                            description = "Restore only keys with this prefix.")
                     String prefix,
-            @Option(names = "--dry-run", description = "Show the difference, change nothing.")
+            @Option(names = "--dry-run", description = "Show the changes without applying them.")
                     boolean dryRun,
-            @Option(names = "--json", description = "Print a JSON object a line.") boolean json)
+            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws InterruptedException {
         long timeMs = Moment.parseMs(to);
         if (timeMs > System.currentTimeMillis()) {
@@ -78,24 +77,20 @@ public final class BucketsCommand {
             BucketRow bucket = bucket(metadata, name);
             if (timeMs < bucket.createdMs()) {
                 throw new OperatorException(
-                        "%s cannot be gone back to: the bucket %s was created later than that"
-                                .formatted(to, name));
+                        "cannot restore to %s: the bucket %s was created later than that".formatted(to, name));
             }
             new BucketRewind(metadata, bucket, prefix, timeMs, UUID::randomUUID)
                     .run(dryRun, report);
             report.end();
         } catch (OutOfHistoryException e) {
-            throw new OperatorException(to + " cannot be gone back to: " + e.getMessage(), e);
+            throw new OperatorException("cannot restore to " + to + ": " + e.getMessage(), e);
         } catch (NoSuchBucketException e) {
             throw new OperatorException(
-                    "the bucket %s was deleted meanwhile; nothing is done to another of its name"
-                            .formatted(name),
+                    "the bucket %s was deleted during the restore; a new bucket with that name is not affected".formatted(name),
                     e);
         } catch (MetadataUnavailableException e) {
             throw new OperatorException(
-                    "metadata does not answer: "
-                            + e.getMessage()
-                            + "; what was done stays done, run it again",
+                    "metadata is unavailable: " + e.getMessage() + "; completed changes are kept, run the command again to finish",
                     e);
         }
         return report.isWhole() ? 0 : 1;
@@ -103,11 +98,11 @@ public final class BucketsCommand {
 
     @Command(
             name = "quota",
-            description = "Limit what a bucket holds, or show it.",
-            footer = "Gateways know within seconds. What is there stays there.")
+            description = "Set or show a bucket's quota.",
+            footer = "Gateways apply a change within seconds. Existing objects are not removed.")
     int quota(
             @Mixin BrokerOptions broker,
-            @Parameters(paramLabel = "BUCKET", description = "The bucket.") String name,
+            @Parameters(paramLabel = "BUCKET", description = "Bucket name.") String name,
             @Mixin QuotaOptions options)
             throws InterruptedException {
         CyxConfig config = broker.awaitedCluster("bucket");
@@ -127,7 +122,7 @@ public final class BucketsCommand {
             out.flush();
             return 0;
         } catch (MetadataUnavailableException e) {
-            throw new OperatorException("metadata does not answer: " + e.getMessage(), e);
+            throw new OperatorException("metadata is unavailable: " + e.getMessage(), e);
         }
     }
 
@@ -143,7 +138,7 @@ public final class BucketsCommand {
                                 bucket.bucket()));
         if (reply instanceof BucketRejected rejected) {
             throw new OperatorException(
-                    "the quota of %s is not set: %s".formatted(bucket.name(), rejected.detail()));
+                    "cannot set the quota of %s: %s".formatted(bucket.name(), rejected.detail()));
         }
     }
 

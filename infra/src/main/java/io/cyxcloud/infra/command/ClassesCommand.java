@@ -15,15 +15,19 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What each storage class survives in the cluster as its map stands. */
-@Command(name = "classes", description = "Show what each storage class survives in this cluster.")
+/**
+ * Shows the failures that each storage class tolerates with the current cluster map.
+ */
+@Command(name = "classes", description = "Show the fault tolerance of each storage class.")
 public final class ClassesCommand implements Callable<Integer> {
-    @Option(names = "--json", description = "A JSON object a line.")
+    @Option(names = "--json", description = "Print one JSON object per line.")
     private boolean json;
 
     @Mixin private BrokerOptions broker = new BrokerOptions();
 
-    /** A class and what it survives. */
+    /**
+ * A storage class and its fault tolerance.
+ */
     record ClassRow(String name, String scheme, Survival survives) {
         static List<ClassRow> of(ClusterMap map, List<StorageClass> classes) {
             return classes.stream()
@@ -49,7 +53,9 @@ public final class ClassesCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** A line a class. */
+    /**
+ * Formats a table with one row per storage class.
+ */
     static String table(ClusterMap map, List<StorageClass> classes) {
         int width = classes.stream().mapToInt(rules -> rules.label().length()).max().orElse(0) + 2;
         StringBuilder out = new StringBuilder();

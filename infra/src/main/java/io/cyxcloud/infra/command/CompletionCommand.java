@@ -7,7 +7,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Lets a shell complete commands and options. */
+/**
+ * Prints the shell completion script.
+ */
 @Command(
         name = "completion",
         description = "Print the completion script for bash and zsh.",

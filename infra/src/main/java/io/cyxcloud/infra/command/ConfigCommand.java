@@ -9,11 +9,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Tells what can be configured, and whether a file is right. */
+/**
+ * Documents the configuration keys and validates configuration files.
+ */
 @Command(name = "config", description = "Explain the configuration keys, or check a file.")
 public final class ConfigCommand {
-    @Command(name = "explain", description = "List every key with default and meaning, as YAML.")
-    int explain(@Option(names = "--json", description = "A JSON object a line.") boolean json) {
+    @Command(name = "explain", description = "List every key with its default and description, as YAML.")
+    int explain(@Option(names = "--json", description = "Print one JSON object per line.") boolean json) {
         if (json) {
             System.out.print(EventJson.lines(ConfigKey.of(CyxConfig.class)));
             return 0;
@@ -36,7 +38,7 @@ public final class ConfigCommand {
         return 0;
     }
 
-    @Command(name = "check", description = "Say whether a file is a valid configuration.")
+    @Command(name = "check", description = "Validate a configuration file.")
     int check(@Parameters(paramLabel = "FILE") Path file) {
         new ConfigLoader().file(file).load();
         System.out.println(file + " is valid");

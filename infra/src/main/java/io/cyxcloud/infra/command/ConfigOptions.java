@@ -7,7 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Where a command's configuration comes from. */
+/**
+ * The options that select a command's configuration sources.
+ */
 final class ConfigOptions {
     @Option(
             names = "--config",
@@ -19,10 +21,12 @@ final class ConfigOptions {
             names = "--set",
             paramLabel = "KEY=VALUE",
             description =
-                    "Sets a key over the file and the environment, such as gateway.port=9001.")
+                    "Override a key from the file or the environment, such as gateway.port=9001.")
     private List<String> assignments = new ArrayList<>();
 
-    /** Defaults, file, environment, --set; a command may set more over them. */
+    /**
+ * Returns a loader that applies defaults, the file, the environment and --set, in that order. A command may add further overrides.
+ */
     ConfigLoader loader() {
         ConfigLoader loader = new ConfigLoader();
         if (file != null) {

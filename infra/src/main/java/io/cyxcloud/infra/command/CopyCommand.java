@@ -20,7 +20,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Copies between files and buckets. */
+/**
+ * Copies files and objects between the local file system and buckets.
+ */
 @Command(
         name = "cp",
         description = "Copy between local files and buckets.",
@@ -29,25 +31,25 @@ import picocli.CommandLine.Spec;
             "  cyxcloud cp cat.jpg s3://photos/2026/",
             "  cyxcloud cp s3://photos/2026/cat.jpg .",
             "  cyxcloud cp -r holidays s3://photos/holidays",
-            "Exit code: 0 all is copied, 1 it is not."
+            "Exit code: 0 if everything was copied, 1 otherwise."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class CopyCommand implements Callable<Integer> {
-    @Parameters(index = "0", paramLabel = "FROM", description = "A path or s3://BUCKET/KEY.")
+    @Parameters(index = "0", paramLabel = "FROM", description = "Source: a local path or s3://BUCKET/KEY.")
     private String from;
 
     @Parameters(
             index = "1",
             paramLabel = "TO",
-            description = "The same; with a slash at its end, or a folder: into it.")
+            description = "Destination: a local path or s3://BUCKET/KEY. If it is a directory or ends with a slash, the source is copied into it.")
     private String to;
 
     @Option(
             names = {"-r", "--recursive"},
-            description = "Copy all that lies below FROM to below TO.")
+            description = "Copy everything under FROM to TO.")
     private boolean recursive;
 
-    @Option(names = "--json", description = "Print what was done as a JSON object.")
+    @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
 
     @Mixin private EndpointOptions options = new EndpointOptions();
@@ -59,7 +61,7 @@ public final class CopyCommand implements Callable<Integer> {
         Place source = Place.parse(from);
         Place target = Place.parse(to);
         if (source instanceof Local && target instanceof Local) {
-            throw new OperatorException("one of the two must be s3://BUCKET/KEY");
+            throw new OperatorException("the source or the destination must be s3://BUCKET/KEY");
         }
         try (S3Endpoint endpoint = options.open();
                 Transfers transfers = new Transfers(endpoint)) {
@@ -70,7 +72,7 @@ public final class CopyCommand implements Callable<Integer> {
     private int tree(Transfers transfers, Place source, Place target) throws IOException {
         MirrorPlan all = transfers.all(source);
         if (all.copies().isEmpty()) {
-            throw new OperatorException("there is nothing below " + source);
+            throw new OperatorException("no files or objects found under " + source);
         }
         Outcome outcome = Terminal.copy(spec, transfers, source, target, all);
         Terminal.tell(spec, json, outcome);

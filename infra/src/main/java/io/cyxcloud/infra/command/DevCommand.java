@@ -18,7 +18,7 @@ public final class DevCommand implements Callable<Integer> {
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            description = "Folder of everything that is kept. Default: data.")
+            description = "Directory for all cluster data. Default: data.")
     private @Nullable Path data;
 
     @Option(
@@ -27,45 +27,43 @@ public final class DevCommand implements Callable<Integer> {
             description = "Port of the S3 gateway on 127.0.0.1. Default: 9000.")
     private @Nullable String port;
 
-    @Option(names = "--processes", description = "Each role in a process of its own.")
+    @Option(names = "--processes", description = "Run each role in a separate process.")
     private boolean processes;
 
     @Option(
             names = "--nodes",
             paramLabel = "N",
             description =
-                    "Storage nodes over four datacenters, 6 (class COMPACT only) to 64; only more"
-                            + " once there is data. Default: 14.")
+                    "Number of storage nodes, spread over four datacenters: 6 (class COMPACT only) to 64. Can only be increased once there is data. Default: 14.")
     private @Nullable String nodes;
 
     @Option(
             names = "--brokers",
             paramLabel = "N",
-            description = "Kafka brokers, one process each; fixed once there is a log. Default: 1.")
+            description = "Number of Kafka brokers, one process each. Cannot be changed after the first start. Default: 1.")
     private @Nullable String brokers;
 
     @Option(
             names = "--placements",
             paramLabel = "N",
-            description = "Metadata instances; several have processes of their own. Default: 1.")
+            description = "Number of metadata instances. If more than one, each runs in a separate process. Default: 1.")
     private @Nullable String placements;
 
     @Option(
             names = "--gateways",
             paramLabel = "N",
-            description = "Gateways; several have processes of their own. Default: 1.")
+            description = "Number of gateways. If more than one, each runs in a separate process. Default: 1.")
     private @Nullable String gateways;
 
     @Option(
             names = "--projection",
             description =
-                    "Keep the log as tables of a PostgreSQL database, its own unless"
-                            + " projection.jdbcUrl names one.")
+                    "Project the event log into PostgreSQL tables. Starts a local database unless projection.jdbcUrl is set.")
     private boolean projection;
 
     @Option(
             names = "--no-restart",
-            description = "Leave a process that ended by itself, do not start it again.")
+            description = "Do not restart processes that exit unexpectedly.")
     private boolean noRestart;
 
     @Mixin private ConfigOptions config = new ConfigOptions();

@@ -14,13 +14,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Digests of partitions as text and as JSON, and what two sets of them say of each other. Pure. */
+/**
+ * Formats partition digests as text or JSON and compares two sets of digests. Pure.
+ */
 final class DigestReport {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private DigestReport() {}
 
-    /** A line a store: that of its partitions together. */
+    /**
+ * Returns a table with one line per store, summed over the store's partitions.
+ */
     static String table(List<PartitionDigest> digests) {
         StringBuilder out =
                 new StringBuilder("store    partitions        rows           bytes  digest\n");
@@ -44,10 +48,9 @@ final class DigestReport {
     }
 
     /**
-     * What {@link #json} wrote.
-     *
-     * @throws OperatorException when it is something else
-     */
+ * Parses the output of {@link #json}.
+ * @throws OperatorException if the text is not in that format
+ */
     static List<PartitionDigest> parse(String text) {
         List<PartitionDigest> digests = new ArrayList<>();
         try {
@@ -71,12 +74,14 @@ final class DigestReport {
             }
         } catch (JsonProcessingException | IllegalArgumentException e) {
             throw new OperatorException(
-                    "expected what 'cyxcloud state digest --json' prints: " + e.getMessage(), e);
+                    "expected the output of 'cyxcloud state digest --json': " + e.getMessage(), e);
         }
         return digests;
     }
 
-    /** A line for each partition that two say different things of; none when they agree. */
+    /**
+ * Returns one line for each partition whose digests differ, or an empty list if all match.
+ */
     static List<String> differences(List<PartitionDigest> live, List<PartitionDigest> replayed) {
         List<String> lines = new ArrayList<>();
         for (PartitionDigest one : live) {
@@ -103,7 +108,9 @@ final class DigestReport {
         return table.name().toLowerCase(Locale.ROOT);
     }
 
-    /** A sum of rows is a sum of partitions, too. */
+    /**
+ * Adds up partition digests. This is valid because each digest is itself a sum over rows.
+ */
     private static Bytes sum(List<PartitionDigest> digests) {
         ByteBuffer sum = ByteBuffer.allocate(4 * Long.BYTES);
         for (PartitionDigest digest : digests) {

@@ -22,18 +22,19 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Says what is wrong with an installation. */
+/**
+ * Diagnoses problems with an installation.
+ */
 @Command(
         name = "doctor",
-        description = "Say what is wrong with this installation, and what to do.",
+        description = "Diagnose problems with this installation and suggest fixes.",
         footer = {
-            "Looks at the configuration, certificates, disks, limits, ports, brokers, topics,"
-                    + " durability and clocks. Whether the data is well, 'cyxcloud status' and 'verify' say.",
-            "Exit code: 0 nothing is wrong, 1 something is."
+            "Checks the configuration, certificates, disks, limits, ports, brokers, topics, durability and clocks. To check the health of stored data, use 'cyxcloud status' and 'cyxcloud verify'.",
+            "Exit code: 0 if all checks pass, 1 otherwise."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class DoctorCommand implements Callable<Integer> {
-    @Option(names = "--json", description = "Print a JSON object a line.")
+    @Option(names = "--json", description = "Print one JSON object per line.")
     private boolean json;
 
     @Mixin private BrokerOptions broker = new BrokerOptions();
@@ -42,7 +43,7 @@ public final class DoctorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        CyxConfig config = broker.load("doctor"); // one that is wrong says where
+        CyxConfig config = broker.load("doctor"); // An invalid configuration fails here, with its location in the message.
         Optional<DevPorts> dev = DevPorts.read(broker.data());
         List<Diagnosis> found =
                 new ArrayList<>(

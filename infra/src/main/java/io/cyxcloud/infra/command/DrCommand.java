@@ -19,11 +19,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Disaster recovery, tried out. */
-@Command(name = "dr", description = "Try out what follows when all brokers are lost.")
+/**
+ * Runs disaster recovery drills.
+ */
+@Command(name = "dr", description = "Run a disaster recovery drill (loss of all brokers).")
 @SuppressWarnings("NullAway.Init") // picocli sets the field
 public final class DrCommand {
-    /** Beside whatever else runs on this machine. */
+    /**
+ * Port settings that are set to 0, so that the drill can run next to other clusters.
+ */
     private static final List<String> FREE_PORTS =
             List.of(
                     "gateway.port",
@@ -38,10 +42,9 @@ public final class DrCommand {
     @Command(
             name = "drill",
             description =
-                    "On a cluster of its own: write, export, destroy brokers and state, import,"
-                            + " compare, read all back.",
+                    "On a separate cluster, write objects, export the log, destroy the brokers and state stores, import the log, and verify every object.",
             footer = {
-                "Exit code: 0 all that was exported is back, 1 it is not.",
+                "Exit code: 0 if everything that was exported is recovered, 1 otherwise.",
                 "Examples:",
                 "  cyxcloud dr drill",
                 "  cyxcloud dr drill --objects 2000 --export s3://backup/drill-7"
@@ -51,23 +54,21 @@ public final class DrCommand {
                             names = "--objects",
                             paramLabel = "N",
                             defaultValue = "60",
-                            description = "Objects to write (default: ${DEFAULT-VALUE}).")
+                            description = "Number of objects to write (default: ${DEFAULT-VALUE}).")
                     int objectCount,
             @Option(
                             names = "--in",
                             paramLabel = "DIR",
                             description =
-                                    "New folder for the cluster, which stays. Default: one that is"
-                                            + " deleted at the end.")
+                                    "New directory for the cluster, kept after the drill. Default: a temporary directory.")
                     @Nullable Path kept,
             @Option(
                             names = "--export",
-                            paramLabel = "PLACE",
+                            paramLabel = "LOCATION",
                             description =
-                                    "Where the log is exported to, as in 'log export'. Default: a"
-                                            + " folder beside the cluster.")
+                                    "Destination of the log export, as in 'log export'. Default: a directory next to the cluster.")
                     @Nullable String place,
-            @Option(names = "--json", description = "Print the outcome as JSON.") boolean json,
+            @Option(names = "--json", description = "Print the result as JSON.") boolean json,
             @Mixin ConfigOptions config)
             throws Exception {
         Path scratch = kept == null ? Files.createTempDirectory("cyxcloud-drill") : kept;
@@ -103,7 +104,7 @@ public final class DrCommand {
 
     private static String text(DrillReport report) {
         StringBuilder out = new StringBuilder();
-        report.wrongObjects().forEach(key -> out.append("not back: ").append(key).append('\n'));
+        report.wrongObjects().forEach(key -> out.append("not recovered: ").append(key).append('\n'));
         report.differences().forEach(one -> out.append("differs: ").append(one).append('\n'));
         report.salvaged()
                 .wrong()
@@ -111,13 +112,8 @@ public final class DrCommand {
         return out.append(
                         String.format(
                                 Locale.ROOT,
-                                "%s: %d objects of %,d bytes, %,d records%n"
-                                        + "recovery point  %.1f s before the disaster: %d of %d"
-                                        + " objects written since are lost%n"
-                                        + "recovery time   %.1f s: %.1f s the import, %.1f s until"
-                                        + " all roles served%n"
-                                        + "from the nodes' disks alone: %d of %d objects",
-                                report.isWhole() ? "all is back" : "NOT ALL IS BACK",
+                                "%s: %d objects of %,d bytes, %,d records%nrecovery point  %.1f s before the disaster: %d of %d objects written since are lost%nrecovery time   %.1f s: %.1f s to import, %.1f s to start all roles%nsalvaged from node disks alone: %d of %d objects",
+                                report.isWhole() ? "fully recovered" : "RECOVERY INCOMPLETE",
                                 report.objectCount(),
                                 report.objectBytes(),
                                 report.recordCount(),

@@ -9,20 +9,20 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * What is left to copy off a draining node, as the chunk partitions count it, and how fast it goes.
- * Time comes in as an argument; for one thread.
+ * Tracks how much data remains on a draining node, as counted by the chunk partitions, and the copy rate. The caller supplies the time. Not thread-safe.
  */
 final class DrainProgress {
-    /** The rate is that of the last minute. */
+    /**
+ * Window over which the copy rate is averaged.
+ */
     private static final long WINDOW_MS = 60_000;
 
     private static final double MIB = 1 << 20;
 
     /**
-     * What was left at a time.
-     *
-     * @param shardCount shards that are on the node alone
-     */
+ * A sample of the data that remains to be copied.
+ * @param shardCount shards that are stored only on the draining node
+ */
     record Left(long atMs, long shardCount, long bytes) {}
 
     private final int partitionCount;
@@ -30,10 +30,9 @@ final class DrainProgress {
     private final Deque<Left> history = new ArrayDeque<>();
 
     /**
-     * Before any count.
-     *
-     * @param partitionCount chunk partitions that there are
-     */
+ * Creates a tracker with no samples.
+ * @param partitionCount number of chunk partitions
+ */
     DrainProgress(int partitionCount) {
         this.partitionCount = partitionCount;
     }
@@ -52,12 +51,16 @@ final class DrainProgress {
         }
     }
 
-    /** Whether each partition has counted. */
+    /**
+ * Returns whether every partition has reported a count.
+ */
     boolean isKnown() {
         return counts.size() >= partitionCount;
     }
 
-    /** Bytes copied a second; 0 until it is known. */
+    /**
+ * Returns the copy rate in bytes per second, or 0 if it is not yet known.
+ */
     long bytesPerSecond() {
         if (history.size() < 2) {
             return 0;
@@ -68,7 +71,9 @@ final class DrainProgress {
         return ms == 0 ? 0 : Math.max(0, (first.bytes() - last.bytes()) * 1_000 / ms);
     }
 
-    /** Seconds until nothing is left, at this rate. */
+    /**
+ * Returns the estimated seconds to completion at the current rate.
+ */
     OptionalLong secondsLeft() {
         long rate = bytesPerSecond();
         return rate == 0 || history.isEmpty()
@@ -76,15 +81,16 @@ final class DrainProgress {
                 : OptionalLong.of(Math.ceilDiv(history.getLast().bytes(), rate));
     }
 
-    /** One line. */
+    /**
+ * Returns the progress as one line of text.
+ */
     String line() {
         if (history.isEmpty()) {
-            return "counting what it holds (%d of %d partitions)"
-                    .formatted(counts.size(), partitionCount);
+            return "counting shards (%d of %d partitions)".formatted(counts.size(), partitionCount);
         }
         Left left = history.getLast();
         if (left.shardCount() == 0) {
-            return "everything is copied; offline in a moment";
+            return "all shards are copied; going offline";
         }
         String rest = "%,d shards, %.1f MiB left".formatted(left.shardCount(), left.bytes() / MIB);
         OptionalLong seconds = secondsLeft();

@@ -12,13 +12,19 @@ import io.cyxcloud.placement.client.ClusterView;
 import java.time.Duration;
 import java.util.function.BiConsumer;
 
-/** Follows a drain in the log. Blocking, for one thread. */
+/**
+ * Follows the progress of a drain in the event log. Blocking; not thread-safe.
+ */
 final class DrainWatch implements AutoCloseable {
-    /** How a watch ended. */
+    /**
+ * The state of the drain when the watch ended.
+ */
     enum End {
         OFFLINE,
         CANCELLED,
-        /** It goes on. */
+        /**
+ * The drain is still running.
+ */
         TIME_UP
     }
 
@@ -30,10 +36,9 @@ final class DrainWatch implements AutoCloseable {
     private final DrainProgress progress;
 
     /**
-     * Begins to follow.
-     *
-     * @param partitionCount chunk partitions that there are
-     */
+ * Starts following the drain of a node.
+ * @param partitionCount number of chunk partitions
+ */
     DrainWatch(KafkaAccess kafka, NodeId node, int partitionCount) {
         this.node = node;
         this.view = new ClusterView(kafka);
@@ -42,12 +47,10 @@ final class DrainWatch implements AutoCloseable {
     }
 
     /**
-     * Follows until the node is offline, or is not drained any more, or everything has been counted
-     * once.
-     *
-     * @param once whether a first count is enough
-     * @param lines told what is left and the node, when something is new
-     */
+ * Blocks until the node is offline, the drain is cancelled, or the timeout expires.
+ * @param once whether to return as soon as every partition has reported a count
+ * @param lines called with the progress and the node whenever the progress changes
+ */
     End follow(boolean once, Duration atMost, BiConsumer<DrainProgress, NodeInfo> lines)
             throws InterruptedException {
         long endNs = System.nanoTime() + atMost.toNanos();
@@ -60,7 +63,7 @@ final class DrainWatch implements AutoCloseable {
             });
             NodeInfo now = view.map().node(node).orElse(null);
             if (now != null && now.isUnder(OrderKind.REMOVED)) {
-                return End.OFFLINE; // it was replaced, and is silent
+                return End.OFFLINE; // The node was replaced and sends no heartbeats.
             }
             if (now == null || !(now.isLeaving() || now.isUnder(OrderKind.OFFLINE))) {
                 return End.CANCELLED;

@@ -24,7 +24,9 @@ import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 
-/** Which S3 endpoint a command speaks to, and as whom. */
+/**
+ * Options that select the S3 endpoint and the credentials for a command.
+ */
 final class EndpointOptions {
     private static final Logger LOG = LoggerFactory.getLogger(EndpointOptions.class);
     private static final int PROBE_MS_MAX = 2_000;
@@ -33,21 +35,20 @@ final class EndpointOptions {
             names = "--endpoint",
             paramLabel = "URL",
             description =
-                    "S3 endpoint, with credentials as AWS's clients find them. Default:"
-                            + " AWS_ENDPOINT_URL, or the dev cluster of --data with its root key.")
+                    "S3 endpoint. Credentials come from the default AWS provider chain. Default: AWS_ENDPOINT_URL, or the dev cluster in --data with its root key.")
     private @Nullable String endpoint;
 
     @Option(
             names = "--direct",
             description =
-                    "Speak to no gateway, but to metadata and nodes, as root: shards go from here to"
-                            + " the nodes. Needs a gateway's configuration, by --config, or the dev"
-                            + " cluster of --data.")
+                    "Bypass the gateways and connect to metadata and storage nodes directly, as root. Requires a gateway configuration (--config) or a dev cluster (--data).")
     private boolean direct;
 
     @Mixin private BrokerOptions cluster = new BrokerOptions();
 
-    /** The caller closes it. */
+    /**
+ * Opens the selected endpoint. The caller must close it.
+ */
     S3Endpoint open() {
         if (direct) {
             return direct();
@@ -57,15 +58,17 @@ final class EndpointOptions {
             return open("http://127.0.0.1:" + devCluster().gateway(), rootKey());
         }
         if (!given.matches("https?://.+")) {
-            throw new OperatorException("'" + given + "' is no endpoint: http://HOST:PORT");
+            throw new OperatorException("invalid endpoint '" + given + "': expected http://HOST:PORT");
         }
         return open(given, DefaultCredentialsProvider.builder().build());
     }
 
-    /** All that S3 means is a gateway's to know: this process gets one of its own. */
+    /**
+ * Starts an embedded gateway in this process, because only the gateway implements S3 semantics.
+ */
     private S3Endpoint direct() {
         if (endpoint != null) {
-            throw new OperatorException("--direct needs no --endpoint: leave one of them out");
+            throw new OperatorException("--direct and --endpoint cannot be used together");
         }
         try {
             OwnGateway gateway = OwnGateway.start(cluster.ofGateway("--direct"));
@@ -90,7 +93,9 @@ final class EndpointOptions {
         return new S3Endpoint(endpoint, region, credentials);
     }
 
-    /** The SDK may wait for minutes for a connection that is refused at once. */
+    /**
+ * Fails fast if the port is closed. The SDK can wait for minutes on a refused connection.
+ */
     private static void requireListening(URI endpoint) {
         int port = endpoint.getPort();
         if (port < 0) {
@@ -99,9 +104,9 @@ final class EndpointOptions {
         try (Socket probe = new Socket()) {
             probe.connect(new InetSocketAddress(endpoint.getHost(), port), PROBE_MS_MAX);
         } catch (ConnectException e) {
-            throw new OperatorException("nobody listens at " + endpoint + ": is it running?", e);
+            throw new OperatorException("connection refused by " + endpoint + ": is the gateway running?", e);
         } catch (IOException e) {
-            LOG.debug("{} is not reached directly, but perhaps through a proxy", endpoint, e);
+            LOG.debug("cannot connect to {} directly; it may be reachable through a proxy", endpoint, e);
         }
     }
 
@@ -109,8 +114,7 @@ final class EndpointOptions {
         return DevPorts.read(cluster.data())
                 .orElseThrow(() ->
                         new OperatorException(
-                                "which endpoint? Set --endpoint or AWS_ENDPOINT_URL, or --data for"
-                                        + " a dev cluster, or --direct"));
+                                "no endpoint specified: set --endpoint or AWS_ENDPOINT_URL, or use --data for a dev cluster, or --direct"));
     }
 
     private AwsCredentialsProvider rootKey() {
@@ -118,7 +122,7 @@ final class EndpointOptions {
         Credentials found =
                 CredentialSource.find(null, null, Map.of(), file)
                         .orElseThrow(
-                                () -> new OperatorException("there is no key pair in " + file));
+                                () -> new OperatorException("no key pair found in " + file));
         return provider(found.accessKey(), found.secretKey());
     }
 

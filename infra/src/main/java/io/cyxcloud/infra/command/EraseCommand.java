@@ -23,16 +23,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Makes an object unreadable for everybody, that of the past included. */
+/**
+ * Permanently erases an object, including its history.
+ */
 @Command(
         name = "erase",
-        description = "Make an object unreadable for ever, now and as of any time before.",
+        description = "Permanently erase an object, including its history.",
         footer = {
-            "Without --version-id all that was ever written under the key is erased: every version,"
-                    + " and what was overwritten or deleted and is still in the history. Its data"
-                    + " keys are dropped at once, its shards are deleted within minutes. 'object"
-                    + " history' tells who erased it and when.",
-            "Refused while a legal hold or a compliance retention is on a version.",
+            "Without --version-id, erases everything ever written under the key: all versions, and overwritten or deleted data that is still in the history. The data keys are dropped immediately and the shards are deleted within minutes. 'object history' shows who erased the object and when.",
+            "Fails if a version has a legal hold or compliance-mode retention.",
             "Examples:",
             "  cyxcloud object erase people 4711/passport.pdf",
             "  cyxcloud object erase people 4711/passport.pdf --by 'privacy desk, case 92' --yes"
@@ -42,36 +41,35 @@ public final class EraseCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
     @Mixin private BrokerOptions broker;
 
-    @Parameters(paramLabel = "BUCKET", description = "The bucket.")
+    @Parameters(paramLabel = "BUCKET", description = "Bucket name.")
     private String bucket;
 
-    @Parameters(paramLabel = "KEY", description = "The object's key.")
+    @Parameters(paramLabel = "KEY", description = "Object key.")
     private String key;
 
     @Option(
             names = {"--version-id", "--version"},
             paramLabel = "ID",
             description =
-                    "Only this version, there or deleted, as 'object history' names it. Default:"
-                            + " everything of the key.")
+                    "Erase only this version (existing or deleted), as listed by 'object history'. Default: all versions.")
     private @Nullable String version;
 
     @Option(
             names = "--by",
             paramLabel = "WHO",
             defaultValue = "${sys:user.name}",
-            description = "Who wants it, and why: the log keeps it. Default: ${DEFAULT-VALUE}.")
+            description = "Requester and reason, recorded in the log. Default: ${DEFAULT-VALUE}.")
     private String by;
 
     @Option(
             names = "--bypass-governance",
-            description = "Also while a governance retention is on a version.")
+            description = "Erase even if a version has governance-mode retention.")
     private boolean bypassGovernance;
 
-    @Option(names = "--yes", description = "Do not ask.")
+    @Option(names = "--yes", description = "Do not prompt for confirmation.")
     private boolean yes;
 
-    @Option(names = "--json", description = "Print what was erased as a JSON object.")
+    @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
 
     private record Erased(String bucket, String key, @Nullable String versionId) {}
@@ -86,7 +84,7 @@ public final class EraseCommand implements Callable<Integer> {
         try (ProcessContext context = ProcessContext.connect(config, false, _ -> {})) {
             Metadata metadata = context.metadata(config);
             BucketRow row = ObjectsCommand.bucket(metadata, bucket);
-            if (!yes && !Terminal.confirms("Nobody will be able to read it again. Erase " + what)) {
+            if (!yes && !Terminal.confirms("This cannot be undone. Erase " + what)) {
                 throw new OperatorException("nothing was erased");
             }
             if (metadata.only(row)
@@ -104,11 +102,10 @@ public final class EraseCommand implements Callable<Integer> {
                                 .formatted(rejected.reason(), rejected.detail()));
             }
         } catch (NoSuchBucketException e) {
-            throw new OperatorException("the bucket " + bucket + " was deleted meanwhile", e);
+            throw new OperatorException("bucket " + bucket + " was deleted during the operation", e);
         } catch (MetadataUnavailableException e) {
             throw new OperatorException(
-                    "metadata does not answer: %s; whether it was erased 'object history' tells"
-                            .formatted(e.getMessage()),
+                    "metadata is unavailable: %s; run 'object history' to check whether the object was erased".formatted(e.getMessage()),
                     e);
         }
         PrintWriter out = spec.commandLine().getOut();

@@ -25,7 +25,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Prints the event log as JSON, one line a record; in order within a partition. */
+/**
+ * Prints the event log as JSON, one record per line, in order within each partition.
+ */
 @Command(name = "events", description = "Print events as JSON lines.")
 public final class EventsCommand implements Callable<Integer> {
     private static final String PREFIX = "cyx.";
@@ -34,17 +36,16 @@ public final class EventsCommand implements Callable<Integer> {
             names = "--topic",
             paramLabel = "T",
             description =
-                    "Topic, such as object-events; may be repeated. Default: all but heartbeats"
-                            + " and access-log.")
+                    "Topic to read, such as object-events. May be repeated. Default: all except heartbeats and access-log.")
     private List<String> topics = new ArrayList<>();
 
     @Option(
             names = "--from",
             description =
-                    "${COMPLETION-CANDIDATES}. Default: now with --follow, otherwise beginning.")
+                    "Start position: ${COMPLETION-CANDIDATES}. Default: now with --follow, otherwise beginning.")
     private EventTail.@Nullable From from;
 
-    @Option(names = "--follow", description = "Go on as events come, until Ctrl-C.")
+    @Option(names = "--follow", description = "Keep printing new events until Ctrl-C.")
     private boolean follow;
 
     @Mixin private BrokerOptions broker = new BrokerOptions();
@@ -91,12 +92,7 @@ public final class EventsCommand implements Callable<Integer> {
 
     private static OperatorException unknown(String name) {
         return new OperatorException(
-                "there is no topic "
-                        + name
-                        + ", but "
-                        + Topics.ALL.stream()
-                                .map(topic -> topic.name().substring(PREFIX.length()))
-                                .collect(Collectors.joining(", ")));
+                "unknown topic " + name + "; available topics: " + Topics.ALL.stream().map(topic -> topic.name().substring(PREFIX.length())).collect(Collectors.joining(", ")));
     }
 
     private <T> void drain(KafkaAccess access, Topic<T> topic, EventTail.From begin) {
@@ -126,7 +122,7 @@ public final class EventsCommand implements Callable<Integer> {
                         }
                     });
         }
-        over.await(); // a reader that went away, or an error; Ctrl-C ends the process
+        over.await(); // Returns when stdout is closed or a tail fails. Ctrl-C ends the process.
         RuntimeException failed = failure.get();
         if (failed != null && !out.checkError()) {
             throw failed;
@@ -146,7 +142,9 @@ public final class EventsCommand implements Callable<Integer> {
                         }));
     }
 
-    /** The line that stands for a foreign record. */
+    /**
+ * Printed in place of a record that cannot be decoded.
+ */
     record Quarantined(String reason) {}
 
     private <T> EventTail.Sink<T> printer(Topic<T> topic, Runnable afterLine) {

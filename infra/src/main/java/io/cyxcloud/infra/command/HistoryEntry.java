@@ -33,11 +33,12 @@ import java.util.stream.Collectors;
 
 /**
  * An event in an object's history. Pure.
- *
- * @param atMs the log's time, Unix ms
+ * @param atMs log time of the event, in Unix ms
  */
 record HistoryEntry(Topic<?> topic, LogPosition position, long atMs, Object event) {
-    /** As {@code cyxcloud events} prints it. */
+    /**
+ * Returns the event in the format of {@code cyxcloud events}.
+ */
     String json() {
         return EventJson.line(topic, position, atMs, event);
     }
@@ -48,7 +49,9 @@ record HistoryEntry(Topic<?> topic, LogPosition position, long atMs, Object even
                 + (event instanceof ObjectEvent of ? said(of) : fields(event));
     }
 
-    /** The streams whose shards the event is the beginning of. */
+    /**
+ * Returns the streams that this event commits.
+ */
     List<StreamId> streams() {
         return switch (event) {
             case ObjectCommitted(_, _, _, var version, _, _, _)
@@ -69,15 +72,10 @@ record HistoryEntry(Topic<?> topic, LogPosition position, long atMs, Object even
                             of.version().etag(),
                             version(of.sequence(), of.version().id()));
             case DeleteMarkerCreated of ->
-                    "deleted by a delete marker: " + version(of.sequence(), of.version());
-            case ObjectDeleted of -> "gone for good: " + version(of.sequence(), of.version());
+                    "delete marker created: " + version(of.sequence(), of.version());
+            case ObjectDeleted of -> "permanently deleted: " + version(of.sequence(), of.version());
             case ObjectErased of ->
-                    "erased by %s, now and in the past: %s"
-                            .formatted(
-                                    of.by(),
-                                    of.versions().stream()
-                                            .map(id -> id.value().toString())
-                                            .collect(Collectors.joining(", ")));
+                    "erased by %s, including history: %s".formatted(of.by(), of.versions().stream().map(id -> id.value().toString()).collect(Collectors.joining(", ")));
             case ObjectTagged of ->
                     "tagged " + of.tags() + ": " + version(of.sequence(), of.version());
             case ObjectRetained of ->
@@ -89,8 +87,8 @@ record HistoryEntry(Topic<?> topic, LogPosition position, long atMs, Object even
                     "legal hold "
                             + (of.legalHold() ? "on: " : "off: ")
                             + version(of.sequence(), of.version());
-            case ObjectAclSet of -> "access list changed: " + version(of.sequence(), of.version());
-            case UploadStarted of -> "upload begun: " + of.upload();
+            case ObjectAclSet of -> "ACL changed: " + version(of.sequence(), of.version());
+            case UploadStarted of -> "upload started: " + of.upload();
             case PartCommitted of ->
                     String.format(
                             Locale.ROOT,
@@ -104,7 +102,9 @@ record HistoryEntry(Topic<?> topic, LogPosition position, long atMs, Object even
         };
     }
 
-    /** Finds the version, also the one that S3 calls null. */
+    /**
+ * Formats an id that identifies the version exactly, even if its S3 version id is null.
+ */
     private static String version(long sequence, VersionId id) {
         return "version " + new ExactVersion(sequence, id).text();
     }

@@ -25,13 +25,15 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code cyxcloud init}: all files that a cluster's processes need before the first start. */
+/**
+ * {@code cyxcloud init}: generates the files that a cluster's processes need before they first start.
+ */
 @Command(
         name = "init",
         description = {
-            "Make the secrets of a cluster on several machines.",
-            "Its authority, a certificate for each process, the root key pair and the key file. What",
-            "is there stays as it is, so that more processes can be named later."
+            "Generate the secrets for a multi-machine cluster.",
+            "Creates the CA, a certificate per process, the root key pair and the master key file.",
+            "Existing files are kept, so you can run it again to add processes."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class InitCommand implements Callable<Integer> {
@@ -41,12 +43,12 @@ public final class InitCommand implements Callable<Integer> {
             names = "--dir",
             paramLabel = "DIR",
             defaultValue = "secrets",
-            description = "Where they go (default: ${DEFAULT-VALUE}).")
+            description = "Output directory (default: ${DEFAULT-VALUE}).")
     Path dir;
 
     @Option(
             names = "--json",
-            description = "Print the files of each process as a JSON object a line.")
+            description = "Print each process's files as one JSON object per line.")
     boolean json;
 
     @Parameters(
@@ -54,12 +56,12 @@ public final class InitCommand implements Callable<Integer> {
             paramLabel = "ROLE:NAME",
             converter = Holders.class,
             description =
-                    "The processes: node, gateway, placement, repair or operator (the console and"
-                            + " commands that ask metadata), and the name of the host they answer"
-                            + " at, a node's being its node.id, too.")
+                    "Processes to issue certificates for. ROLE is node, gateway, placement, repair or operator (the console and CLI commands that query metadata). NAME is the host name; for a node it is also the node.id.")
     List<PeerIdentity> holders;
 
-    /** Reads {@code node:dc1-n1}. */
+    /**
+ * Parses an identity such as {@code node:dc1-n1}.
+ */
     static final class Holders implements ITypeConverter<PeerIdentity> {
         @Override
         public PeerIdentity convert(String text) {
@@ -115,9 +117,9 @@ public final class InitCommand implements Callable<Integer> {
         if (json) {
             return 0;
         }
-        out.printf("every process: its certificate and key, and %s%n", pki.resolve("ca.crt"));
-        out.printf("gateways, also: %s and %s%n", credentials, keys);
-        out.printf("no process: %s; keep it, and a copy of %s%n", pki.resolve("ca.key"), keys);
+        out.printf("copy to every process: its certificate and key, and %s%n", pki.resolve("ca.crt"));
+        out.printf("also copy to gateways: %s and %s%n", credentials, keys);
+        out.printf("do not deploy %s; store it safely, with a backup of %s%n", pki.resolve("ca.key"), keys);
         return 0;
     }
 }

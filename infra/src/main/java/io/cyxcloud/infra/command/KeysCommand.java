@@ -26,29 +26,33 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The file with the keys that wrap data keys. */
+/**
+ * Manages the master key file, whose keys wrap the data keys.
+ */
 @Command(name = "keys", description = "Create, rotate, lock, split and recover the master keys.")
 public final class KeysCommand {
-    /** Which file, and what opens it. */
+    /**
+ * Options that select the key file and its current passphrase.
+ */
     static final class KeyOption {
         @Option(
                 names = "--key-file",
                 paramLabel = "FILE",
                 defaultValue = "data/keys/master.key",
-                description = "The key file (default: ${DEFAULT-VALUE}).")
+                description = "Master key file (default: ${DEFAULT-VALUE}).")
         private Path file = Path.of("");
 
         @Option(
                 names = "--current",
                 paramLabel = "FILE",
-                description = "File with the passphrase that locks it now.")
+                description = "File that contains the current passphrase, if the key file is locked.")
         private @Nullable Path current;
 
         private <T> T open(Step<T> step) throws IOException {
             try (Passphrase now = current == null ? null : Passphrase.read(current)) {
                 return step.make(now);
             } catch (NoSuchFileException e) {
-                throw new OperatorException(e.getFile() + " is not there", e);
+                throw new OperatorException(e.getFile() + " does not exist", e);
             } catch (IngestException e) {
                 throw new OperatorException(String.valueOf(e.getMessage()), e);
             }
@@ -63,10 +67,10 @@ public final class KeysCommand {
         T make(@Nullable Passphrase current) throws IOException;
     }
 
-    @Command(name = "list", description = "The keys by name, without what is secret of them.")
+    @Command(name = "list", description = "List the keys. Does not print key material.")
     int list(
             @Mixin KeyOption key,
-            @Option(names = "--json", description = "A JSON object a line.") boolean json)
+            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws IOException {
         KeySet keys = key.open(now -> KeyFile.read(key.file, now));
         if (json) {
@@ -79,13 +83,13 @@ public final class KeysCommand {
                     "%-40s %8d  %-24s %s%n",
                     one.name(),
                     one.versionCount(),
-                    one.fromMs() == 0 ? "the beginning" : Instant.ofEpochMilli(one.fromMs()),
+                    one.fromMs() == 0 ? "initial" : Instant.ofEpochMilli(one.fromMs()),
                     one.enabled() ? "enabled" : "disabled");
         }
         return 0;
     }
 
-    @Command(name = "create", description = "Make a key that clients may name (SSE-KMS).")
+    @Command(name = "create", description = "Create a named key that clients can select with SSE-KMS.")
     int create(@Mixin KeyOption key, @Parameters(paramLabel = "NAME") String name)
             throws IOException {
         key.change(keys -> keys.create(name, System.currentTimeMillis()));
@@ -96,8 +100,7 @@ public final class KeysCommand {
     @Command(
             name = "rotate",
             description =
-                    "Make a new version of a key. New objects use it; old ones stay as they are and"
-                            + " readable.")
+                    "Create a new version of a key. New objects use it; existing objects are unchanged and remain readable.")
     int rotate(
             @Mixin KeyOption key,
             @Option(
@@ -105,14 +108,13 @@ public final class KeysCommand {
                             paramLabel = "TIME",
                             defaultValue = "0s",
                             description =
-                                    "Use it only after this time, such as 1h: until then bring the"
-                                            + " file to every gateway.")
+                                    "Delay before the new version is used, such as 1h. Distribute the file to every gateway within this time.")
                     String after,
             @Parameters(
                             paramLabel = "NAME",
                             arity = "0..1",
                             defaultValue = KeySet.OWN,
-                            description = "The key (default: ${DEFAULT-VALUE}, the cluster's own).")
+                            description = "Key name (default: ${DEFAULT-VALUE}, the cluster's default key).")
                     String name)
             throws IOException {
         Instant from = Instant.now().plus(delay(after));
@@ -125,13 +127,13 @@ public final class KeysCommand {
         try {
             return ConfigValue.duration(text);
         } catch (IllegalArgumentException e) {
-            throw new OperatorException("--after " + text + ": expected such as 10m or 1h", e);
+            throw new OperatorException("--after " + text + ": expected a duration such as 10m or 1h", e);
         }
     }
 
     @Command(
             name = "disable",
-            description = "Let nobody read or write what a key protects, until it is enabled.")
+            description = "Disable a key. Objects that it protects cannot be read or written until it is enabled again.")
     int disable(@Mixin KeyOption key, @Parameters(paramLabel = "NAME") String name)
             throws IOException {
         key.change(keys -> keys.enable(name, false));
@@ -139,7 +141,7 @@ public final class KeysCommand {
         return 0;
     }
 
-    @Command(name = "enable", description = "Let a disabled key be used again.")
+    @Command(name = "enable", description = "Enable a disabled key.")
     int enable(@Mixin KeyOption key, @Parameters(paramLabel = "NAME") String name)
             throws IOException {
         key.change(keys -> keys.enable(name, true));
@@ -150,15 +152,14 @@ public final class KeysCommand {
     @Command(
             name = "lock",
             description =
-                    "Lock the file with a passphrase (Argon2id), or change its passphrase. The keys"
-                            + " stay the same.")
+                    "Lock the key file with a passphrase (Argon2id), or change its passphrase. The keys do not change.")
     int lock(
             @Mixin KeyOption key,
             @Option(
                             names = "--passphrase",
                             paramLabel = "FILE",
                             required = true,
-                            description = "File, mode 600, with the passphrase.")
+                            description = "File that contains the new passphrase. Must have mode 600.")
                     Path next)
             throws IOException {
         var _ =
@@ -176,10 +177,9 @@ public final class KeysCommand {
     @Command(
             name = "transit",
             description =
-                    "Make a passphrase that nobody sees: HashiCorp Vault's transit engine keeps it.",
+                    "Generate a passphrase that is protected by HashiCorp Vault's transit engine and never displayed.",
             footer = {
-                "Then lock the key file with it. Gateways ask Vault when they start, and when the key"
-                        + " file changes.",
+                "Next, lock the key file with it. Gateways contact Vault at startup and whenever the key file changes.",
                 "Example:",
                 "  cyxcloud keys transit --engine https://vault:8200/v1/transit --name cyxcloud"
                         + " --token /run/vault/token --to passphrase",
@@ -190,47 +190,47 @@ public final class KeysCommand {
                             names = "--engine",
                             required = true,
                             paramLabel = "URL",
-                            description = "Where the engine is mounted.")
+                            description = "URL at which the transit engine is mounted.")
                     URI engine,
             @Option(
                             names = "--name",
                             required = true,
                             paramLabel = "KEY",
-                            description = "The key's name there.")
+                            description = "Name of the transit key in Vault.")
                     String name,
             @Option(
                             names = "--token",
                             required = true,
                             paramLabel = "FILE",
-                            description = "File with a token, where gateways have theirs, too.")
+                            description = "File that contains a Vault token. Gateways read their token from the same path.")
                     Path token,
             @Option(
                             names = "--to",
                             required = true,
                             paramLabel = "FILE",
-                            description = "The new passphrase's file.")
+                            description = "Passphrase file to create.")
                     Path file)
             throws IOException {
         if (Files.exists(file)) {
-            throw new OperatorException(file + " is there already");
+            throw new OperatorException(file + " already exists");
         }
         try {
             TransitLock.draw(engine, name, token.toAbsolutePath()).write(file);
         } catch (NoSuchFileException e) {
-            throw new OperatorException(e.getFile() + " is not there", e);
+            throw new OperatorException(e.getFile() + " does not exist", e);
         } catch (IngestException e) {
             throw new OperatorException(String.valueOf(e.getMessage()), e);
         }
-        System.out.println("made " + file);
+        System.out.println("created " + file);
         return 0;
     }
 
-    @Command(name = "unlock", description = "Take the lock away: the file alone gives the keys.")
+    @Command(name = "unlock", description = "Remove the passphrase. The key file then holds the keys unencrypted.")
     int unlock(@Mixin KeyOption key) throws IOException {
         var _ =
                 key.open(now -> {
                     if (now == null) {
-                        throw new OperatorException("name the passphrase's file: --current FILE");
+                        throw new OperatorException("specify the passphrase file with --current FILE");
                     }
                     KeyFile.unlock(key.file, now);
                     return now;
@@ -242,22 +242,21 @@ public final class KeysCommand {
     @Command(
             name = "escrow",
             description =
-                    "Write shares of all keys, for people who keep them apart. Some of them give"
-                            + " the keys back, fewer say nothing.")
+                    "Split all keys into shares for separate custodians. Any --threshold shares recover the keys; fewer reveal nothing.")
     int escrow(
             @Mixin KeyOption key,
-            @Option(names = "--shares", defaultValue = "5", description = "How many (default: 5).")
+            @Option(names = "--shares", defaultValue = "5", description = "Number of shares (default: 5).")
                     int shares,
             @Option(
                             names = "--threshold",
                             defaultValue = "3",
-                            description = "How many are enough (default: 3).")
+                            description = "Number of shares needed for recovery (default: 3).")
                     int threshold,
             @Option(
                             names = "--to",
-                            paramLabel = "FOLDER",
+                            paramLabel = "DIR",
                             required = true,
-                            description = "Where to put them, a file each.")
+                            description = "Output directory. Each share is written to its own file.")
                     Path folder)
             throws IOException {
         List<Path> written =
@@ -275,26 +274,24 @@ public final class KeysCommand {
                 });
         written.forEach(System.out::println);
         System.out.println(
-                "any %d of these recover the keys of today; make new ones after `keys create` and"
-                                .formatted(threshold)
-                        + " `keys rotate`");
+                "any %d of these shares recover the current keys; create new shares after `keys create` and".formatted(threshold) + " `keys rotate`");
         return 0;
     }
 
-    @Command(name = "recover", description = "Make a lost key file again, of shares.")
+    @Command(name = "recover", description = "Recover a lost key file from escrow shares.")
     int recover(
             @Option(
                             names = "--key-file",
                             paramLabel = "FILE",
                             required = true,
-                            description = "The new file.")
+                            description = "Key file to create.")
                     Path file,
             @Option(
                             names = "--passphrase",
                             paramLabel = "FILE",
-                            description = "File with a passphrase to lock it with.")
+                            description = "File that contains a passphrase with which to lock the new key file.")
                     @Nullable Path passphrase,
-            @Parameters(paramLabel = "SHARE", arity = "1..*", description = "Files with shares.")
+            @Parameters(paramLabel = "SHARE", arity = "1..*", description = "Share files.")
                     List<Path> shares)
             throws IOException {
         KeyOption none = new KeyOption();

@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
 /** Lists buckets and objects. */
 @Command(
         name = "ls",
-        description = "List buckets, or the objects of one.",
+        description = "List buckets, or the objects in a bucket.",
         footer = {
             "Examples:",
             "  cyxcloud ls",
@@ -34,16 +34,16 @@ public final class ListCommand implements Callable<Integer> {
     @Parameters(
             index = "0",
             arity = "0..1",
-            paramLabel = "PLACE",
+            paramLabel = "LOCATION",
             description = "s3://BUCKET/PREFIX. Default: all buckets.")
     private @Nullable String place;
 
     @Option(
             names = {"-r", "--recursive"},
-            description = "Also what lies in folders.")
+            description = "List all keys under the prefix instead of grouping them at '/'.")
     private boolean recursive;
 
-    @Option(names = "--json", description = "Print a JSON object a line.")
+    @Option(names = "--json", description = "Print one JSON object per line.")
     private boolean json;
 
     @Mixin private EndpointOptions options = new EndpointOptions();
@@ -68,7 +68,7 @@ public final class ListCommand implements Callable<Integer> {
         if (recursive) {
             endpoint.list(prefix, this::print);
         } else {
-            endpoint.listFolder(prefix, folder -> print(null, null, "folder", folder), this::print);
+            endpoint.listFolder(prefix, folder -> print(null, null, "prefix", folder), this::print);
         }
     }
 

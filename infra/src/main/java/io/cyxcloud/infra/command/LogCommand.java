@@ -20,7 +20,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The event log as files, for the day on which the brokers are lost. */
+/**
+ * Exports the event log to files and imports it again, for recovery from the loss of all brokers.
+ */
 @Command(
         name = "log",
         description = "Export and import the event log, or reconcile it after a loss.",
@@ -33,9 +35,9 @@ public final class LogCommand {
 
     @Command(
             name = "export",
-            description = "Copy the event log, from where the last export there ended.",
+            description = "Export the event log, continuing from the previous export to the same location.",
             footer = {
-                "Only what is kept for ever. A run that is cut off harms nothing: the next goes on.",
+                "Only topics with unlimited retention are exported. An interrupted export is safe: the next run resumes it.",
                 "Examples:",
                 "  cyxcloud log export --to /backup/log",
                 "  cyxcloud log export --to s3://backup/log --follow --every 10",
@@ -47,20 +49,19 @@ public final class LogCommand {
             @Option(
                             names = "--to",
                             required = true,
-                            paramLabel = "PLACE",
-                            description = "Folder, or s3://BUCKET/PREFIX; of one log only.")
+                            paramLabel = "LOCATION",
+                            description = "Directory or s3://BUCKET/PREFIX. Each location holds the export of one log.")
                     String place,
-            @Option(names = "--follow", description = "Go on as records come, until Ctrl-C.")
+            @Option(names = "--follow", description = "Keep exporting new records until Ctrl-C.")
                     boolean follow,
             @Option(
                             names = "--every",
                             paramLabel = "SECONDS",
                             defaultValue = "10",
                             description =
-                                    "With --follow, between two steps: what a disaster may cost"
-                                            + " (default: ${DEFAULT-VALUE}).")
+                                    "Interval between export steps with --follow. This bounds the data lost in a disaster (default: ${DEFAULT-VALUE}).")
                     int everySeconds,
-            @Option(names = "--json", description = "Print each step, as JSON.") boolean json,
+            @Option(names = "--json", description = "Print each step as JSON.") boolean json,
             @Mixin BrokerOptions broker)
             throws IOException, InterruptedException {
         KafkaAccess kafka = BrokerLink.access(broker.awaited("log"));
@@ -80,7 +81,7 @@ public final class LogCommand {
                 return 0;
             } catch (LogUnavailableException | KafkaException | IOException e) {
                 if (!follow) {
-                    throw new OperatorException("the export ended: " + e.getMessage(), e);
+                    throw new OperatorException("the export failed: " + e.getMessage(), e);
                 }
                 spec.commandLine().getErr().println("waiting: " + e.getMessage());
                 Thread.sleep(everySeconds * MS);
@@ -90,9 +91,9 @@ public final class LogCommand {
 
     @Command(
             name = "import",
-            description = "Make new, empty brokers the log that was exported.",
+            description = "Import an exported log into new, empty brokers.",
             footer = {
-                "Stop all other roles first. After an import that was cut off, begin with new brokers.",
+                "Stop all other roles first. If an import is interrupted, start again with new brokers.",
                 "Example:",
                 "  cyxcloud log import --from /backup/log --bootstrap 10.0.0.21:9092"
             })
@@ -100,10 +101,10 @@ public final class LogCommand {
             @Option(
                             names = "--from",
                             required = true,
-                            paramLabel = "PLACE",
-                            description = "Where 'log export' wrote to.")
+                            paramLabel = "LOCATION",
+                            description = "Location that 'log export' wrote to.")
                     String place,
-            @Option(names = "--json", description = "Print each step, as JSON.") boolean json,
+            @Option(names = "--json", description = "Print each step as JSON.") boolean json,
             @Mixin BrokerOptions broker)
             throws IOException, InterruptedException {
         try {
@@ -118,22 +119,22 @@ public final class LogCommand {
             }
             return 0;
         } catch (LogUnavailableException | KafkaException | IOException e) {
-            throw new OperatorException("the import ended: " + e.getMessage(), e);
+            throw new OperatorException("the import failed: " + e.getMessage(), e);
         }
     }
 
     @Command(
             name = "verify",
-            description = "Read an export and compare it with its digests.",
-            footer = "Exit code: 0 it can be imported, 1 it cannot.")
+            description = "Verify an export against its digests.",
+            footer = "Exit code: 0 if the export can be imported, 1 otherwise.")
     int verify(
             @Option(
                             names = "--from",
                             required = true,
-                            paramLabel = "PLACE",
-                            description = "Where 'log export' wrote to.")
+                            paramLabel = "LOCATION",
+                            description = "Location that 'log export' wrote to.")
                     String place,
-            @Option(names = "--json", description = "Print the last step, as JSON.") boolean json)
+            @Option(names = "--json", description = "Print the last step as JSON.") boolean json)
             throws IOException {
         CutChain chain = new CutChain(archive(place));
         Cut last = chain.lastWhole();
@@ -150,7 +151,9 @@ public final class LogCommand {
         return 0;
     }
 
-    /** Opens a place that an operator names. */
+    /**
+ * Opens the archive at a location given on the command line.
+ */
     static Archive archive(String place) {
         return ArchivePlace.open(place, System.getenv());
     }

@@ -6,45 +6,55 @@ import io.cyxcloud.infra.status.EventJson;
 import java.time.Instant;
 import java.util.Locale;
 
-/** Exports and imports of the log, as people and programs read of them. Pure. */
+/**
+ * Formats the results of log exports and imports as text or JSON. Pure.
+ */
 final class LogReport {
     private LogReport() {}
 
-    /** A step that was exported. */
+    /**
+ * Formats one exported step.
+ */
     static String step(Cut cut, boolean json) {
         return json
                 ? EventJson.render(cut).toString()
                 : String.format(
                         Locale.ROOT,
-                        "step %d: %,d records, %,d in all; %s",
+                        "step %d: %,d records, %,d in total; %s",
                         cut.number(),
                         cut.recordCount(),
                         cut.recordsSoFar(),
-                        cut.whole() ? "whole as of " + time(cut) : "goes on");
+                        cut.whole() ? "complete as of " + time(cut) : "more to follow");
     }
 
-    /** How far an import is. */
+    /**
+ * Formats the progress of an import.
+ */
     static String progress(LogImport.Progress progress, boolean json) {
         return json
                 ? EventJson.render(progress).toString()
                 : String.format(
                         Locale.ROOT,
-                        "%,d of %,d records, %,d a second",
+                        "%,d of %,d records, %,d per second",
                         progress.cut().recordsSoFar(),
                         progress.recordTotal(),
                         progress.recordsPerSecond());
     }
 
-    /** What an import has come to. */
+    /**
+ * Formats the result of an import.
+ */
     static String imported(Cut last) {
-        return "the log is what it was at " + time(last) + "; start the other roles";
+        return "the log is restored to " + time(last) + "; start the other roles";
     }
 
-    /** What a verification has come to. */
+    /**
+ * Formats the result of a successful verification.
+ */
     static String sound(Cut last) {
         return String.format(
                 Locale.ROOT,
-                "sound: %d steps, %,d records, whole as of %s",
+                "intact: %d steps, %,d records, complete as of %s",
                 last.number(),
                 last.recordsSoFar(),
                 time(last));

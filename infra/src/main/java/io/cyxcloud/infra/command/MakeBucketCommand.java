@@ -22,7 +22,7 @@ public final class MakeBucketCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "BUCKET", description = "s3://BUCKET.")
     private String place;
 
-    @Option(names = "--json", description = "Print what was done as a JSON object.")
+    @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
 
     @Mixin private EndpointOptions options = new EndpointOptions();

@@ -13,14 +13,14 @@ import picocli.CommandLine.Spec;
 /** Writes man pages. */
 @Command(
         name = "manual",
-        description = "Write a man page for each command into a folder.",
+        description = "Write a man page for each command into a directory.",
         footer = {
-            "A distribution has them:",
+            "The distribution already includes the man pages:",
             "  man -M /opt/cyxcloud/share/man cyxcloud-log-export"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class ManualCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "DIR", description = "The folder; it is made if need be.")
+    @Parameters(paramLabel = "DIR", description = "Output directory. Created if it does not exist.")
     private Path folder;
 
     @Spec private CommandSpec spec;

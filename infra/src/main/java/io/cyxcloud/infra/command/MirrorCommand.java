@@ -21,32 +21,34 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Makes a folder or a prefix the copy of another. */
+/**
+ * Synchronizes a directory or bucket prefix with another.
+ */
 @Command(
         name = "mirror",
-        description = "Make a folder or a part of a bucket the copy of another.",
+        description = "Synchronize a directory or bucket prefix with another.",
         footer = {
-            "Copies what is missing in TO, has another size there, or is older than in FROM.",
+            "Copies each file or object that is missing from TO, differs in size, or is older than in FROM.",
             "Examples:",
             "  cyxcloud mirror holidays s3://photos/holidays",
             "  cyxcloud mirror --delete s3://photos /backup/photos",
-            "Exit code: 0 TO is a copy, 1 it is not."
+            "Exit code: 0 if TO is in sync, 1 otherwise."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class MirrorCommand implements Callable<Integer> {
-    @Parameters(index = "0", paramLabel = "FROM", description = "A folder or s3://BUCKET/PREFIX.")
+    @Parameters(index = "0", paramLabel = "FROM", description = "Source: a directory or s3://BUCKET/PREFIX.")
     private String from;
 
-    @Parameters(index = "1", paramLabel = "TO", description = "The same.")
+    @Parameters(index = "1", paramLabel = "TO", description = "Destination: a directory or s3://BUCKET/PREFIX.")
     private String to;
 
-    @Option(names = "--delete", description = "Delete from TO what FROM does not have.")
+    @Option(names = "--delete", description = "Delete files or objects in TO that are not in FROM.")
     private boolean delete;
 
-    @Option(names = "--dry-run", description = "Show what would be done, and do nothing.")
+    @Option(names = "--dry-run", description = "Show the planned changes without applying them.")
     private boolean dryRun;
 
-    @Option(names = "--json", description = "Print JSON: what was done, or a line for each change.")
+    @Option(names = "--json", description = "Print the result as JSON. With --dry-run, print one line per change.")
     private boolean json;
 
     @Mixin private EndpointOptions options = new EndpointOptions();
@@ -58,7 +60,7 @@ public final class MirrorCommand implements Callable<Integer> {
         Place source = Place.parse(from);
         Place target = Place.parse(to);
         if (source instanceof Local && target instanceof Local) {
-            throw new OperatorException("one of the two must be s3://BUCKET/PREFIX");
+            throw new OperatorException("the source or the destination must be s3://BUCKET/PREFIX");
         }
         try (S3Endpoint endpoint = options.open();
                 Transfers transfers = new Transfers(endpoint)) {
@@ -66,7 +68,7 @@ public final class MirrorCommand implements Callable<Integer> {
             List<Item> surplus = delete ? plan.surplus() : List.of();
             if (!surplus.isEmpty() && plan.copies().isEmpty() && plan.sameCount() == 0) {
                 throw new OperatorException(
-                        "there is nothing in %s: %s would be emptied".formatted(source, target));
+                        "%s is empty; refusing to delete everything in %s".formatted(source, target));
             }
             if (dryRun) {
                 show(
@@ -79,7 +81,7 @@ public final class MirrorCommand implements Callable<Integer> {
                 return 0;
             }
             Outcome copies = Terminal.copy(spec, transfers, source, target, plan);
-            if (copies.failed() > 0) { // nothing is deleted while copies are missing
+            if (copies.failed() > 0) { // Skip deletions if any copy failed.
                 Terminal.tell(spec, json, new Done(copies, plan.sameCount(), 0));
                 return 1;
             }
@@ -92,11 +94,13 @@ public final class MirrorCommand implements Callable<Integer> {
     private record Done(Outcome copies, long same, long deleted) {
         @Override
         public String toString() {
-            return "%s%n%,d were the same, %,d deleted".formatted(copies, same, deleted);
+            return "%s%n%,d unchanged, %,d deleted".formatted(copies, same, deleted);
         }
     }
 
-    /** What would be done to a file or an object. */
+    /**
+ * A planned change to a file or object.
+ */
     private record Change(String action, String name) {}
 
     private void show(List<Change> changes) {

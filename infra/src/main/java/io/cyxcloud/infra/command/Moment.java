@@ -4,11 +4,15 @@ import io.cyxcloud.infra.OperatorException;
 import java.time.DateTimeException;
 import java.time.Instant;
 
-/** A moment as operators write it. Pure. */
+/**
+ * Parses timestamps given on the command line. Pure.
+ */
 final class Moment {
     private Moment() {}
 
-    /** Unix ms of an ISO-8601 instant such as {@code 2026-11-23T10:15:30Z}, or of such a number. */
+    /**
+ * Parses an ISO-8601 instant such as {@code 2026-11-23T10:15:30Z}, or a number of Unix ms, and returns Unix ms.
+ */
     static long parseMs(String text) {
         try {
             return text.chars().allMatch(Character::isDigit)
@@ -16,7 +20,7 @@ final class Moment {
                     : Instant.parse(text).toEpochMilli();
         } catch (DateTimeException | NumberFormatException e) {
             throw new OperatorException(
-                    "'" + text + "' is no time: expected 2026-11-23T10:15:30Z or ms since 1970", e);
+                    "invalid time '" + text + "': expected 2026-11-23T10:15:30Z or Unix milliseconds", e);
         }
     }
 }

@@ -27,19 +27,25 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Runs one storage node in this process; its subcommands look after the nodes of a cluster. */
+/**
+ * Runs one storage node in this process. Its subcommands administer the nodes of a cluster.
+ */
 @Command(
         name = "node",
-        description = "Run one storage node, or look after those of a cluster.",
+        description = "Run a storage node, or manage the nodes of a cluster.",
         synopsisSubcommandLabel = "[COMMAND]")
 @SuppressWarnings("NullAway.Init") // picocli sets the field
 public final class NodeCommand implements Callable<Integer> {
     private static final int FAILED = 1;
 
-    /** A watch ends with the drain; this only bounds it. */
+    /**
+ * Upper bound only: a watch normally ends when the drain does.
+ */
     private static final Duration WATCH_MAX = Duration.ofDays(30);
 
-    /** Twice what the partitions take from one count of a small node to the next. */
+    /**
+ * Twice the interval at which chunk partitions count the shards of a small node.
+ */
     private static final Duration COUNT_MAX = Duration.ofSeconds(5);
 
     @Mixin private RoleOptions role = new RoleOptions();
@@ -54,7 +60,7 @@ public final class NodeCommand implements Callable<Integer> {
     @Command(name = "list", description = "List the nodes of the cluster and their states.")
     int list(
             @Mixin NodeOptions options,
-            @Option(names = "--json", description = "A JSON object a line.") boolean json)
+            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws InterruptedException {
         try (ClusterView view = new ClusterView(BrokerLink.access(options.kafka()))) {
             List<NodeInfo> nodes = NodeReport.members(view.map());
@@ -65,11 +71,11 @@ public final class NodeCommand implements Callable<Integer> {
 
     @Command(
             name = "show",
-            description = "Show one node and, while it drains, what is left to copy.")
+            description = "Show a node and, if it is draining, the data that remains to be copied.")
     int show(
             @Mixin NodeOptions options,
-            @Parameters(paramLabel = "NODE", description = "Its id.") String name,
-            @Option(names = "--json", description = "The node as a JSON object.") boolean json)
+            @Parameters(paramLabel = "NODE", description = "Node id.") String name,
+            @Option(names = "--json", description = "Print the node as a JSON object.") boolean json)
             throws InterruptedException {
         CyxConfig.Kafka kafka = options.kafka();
         NodeId id = NodeOptions.node(name);
@@ -81,10 +87,7 @@ public final class NodeCommand implements Callable<Integer> {
                             .findFirst()
                             .orElseThrow(() ->
                                     new OperatorException(
-                                            "there is no node "
-                                                    + id
-                                                    + ": 'cyxcloud node list' shows those there"
-                                                    + " are"));
+                                            "unknown node " + id + ": run 'cyxcloud node list' to list the nodes"));
         }
         print(json ? EventJson.lines(List.of(node)) : NodeReport.table(List.of(node)));
         if (node.isLeaving() && !json) {
@@ -105,25 +108,22 @@ public final class NodeCommand implements Callable<Integer> {
 
     @Command(
             name = "drain",
-            description = "Have a node's shards copied elsewhere, until nothing depends on it.",
+            description = "Copy a node's shards to other nodes so that it can be taken out of service.",
             footer = {
-                "It takes no new shards and is read meanwhile. When it is offline it may be powered"
-                        + " off, and nothing changes.",
-                "Ctrl-C ends the watching, not the drain: 'cyxcloud node cancel-drain NODE' does."
+                "A draining node serves reads but accepts no new shards. Once it is offline, it can be powered off without affecting redundancy.",
+                "Ctrl-C stops the progress display, not the drain. To cancel the drain, run 'cyxcloud node cancel-drain NODE'."
             })
     int drain(
             @Mixin NodeOptions options,
-            @Parameters(paramLabel = "NODE", description = "Its id.") String name,
+            @Parameters(paramLabel = "NODE", description = "Node id.") String name,
             @Option(
                             names = "--unused",
                             paramLabel = "CLASS",
                             split = ",",
                             description =
-                                    "Storage class that nothing is stored as, and that need not fit"
-                                            + " on the other nodes. If something is, the node does"
-                                            + " not get offline.")
+                                    "Storage class that is not in use and therefore need not fit on the remaining nodes. If data of this class does exist, the node never goes offline.")
                     @Nullable List<String> unused,
-            @Option(names = "--no-wait", description = "Return when the drain has begun.")
+            @Option(names = "--no-wait", description = "Return as soon as the drain has started.")
                     boolean noWait)
             throws InterruptedException {
         CyxConfig.Kafka kafka = options.kafka();
@@ -140,26 +140,24 @@ public final class NodeCommand implements Callable<Integer> {
 
     @Command(
             name = "replace",
-            description = "Have a node take another one's place: its shards first, then it goes.",
+            description = "Move a node's shards to a replacement node, then remove the old node.",
             footer = {
-                "The old node may be lost: what it had is rebuilt on the new one, at once. The new"
-                        + " one runs already, in the same datacenter where the rules of storage"
-                        + " classes leave no choice.",
-                "Ctrl-C ends the watching only: 'cyxcloud node cancel-drain OLD' ends the rest."
+                "If the old node has failed, its shards are rebuilt on the new node immediately. The new node must already be running, and must be in the same datacenter if the storage class rules require it.",
+                "Ctrl-C stops the progress display only. To cancel the replacement, run 'cyxcloud node cancel-drain OLD'."
             })
     int replace(
             @Mixin NodeOptions options,
-            @Parameters(index = "0", paramLabel = "OLD", description = "Id of the one that goes.")
+            @Parameters(index = "0", paramLabel = "OLD", description = "Id of the node to replace.")
                     String old,
-            @Parameters(index = "1", paramLabel = "NEW", description = "Id of the other.")
+            @Parameters(index = "1", paramLabel = "NEW", description = "Id of the replacement node.")
                     String successor,
             @Option(
                             names = "--unused",
                             paramLabel = "CLASS",
                             split = ",",
-                            description = "As of 'drain'.")
+                            description = "Storage class that is not in use. See 'node drain'.")
                     @Nullable List<String> unused,
-            @Option(names = "--no-wait", description = "Return when it has begun.") boolean noWait)
+            @Option(names = "--no-wait", description = "Return as soon as the replacement has started.") boolean noWait)
             throws InterruptedException {
         CyxConfig.Kafka kafka = options.kafka();
         NodeId node = NodeOptions.node(old);
@@ -171,13 +169,13 @@ public final class NodeCommand implements Callable<Integer> {
                         NodeOptions.node(successor),
                         unused == null ? List.of() : unused,
                         System.currentTimeMillis()));
-        return follow(kafka, node, noWait, "power it off, if it still runs, and it is forgotten");
+        return follow(kafka, node, noWait, "power it off if it is still running; it is then removed from the cluster");
     }
 
     private int follow(CyxConfig.Kafka kafka, NodeId node, boolean noWait, String then)
             throws InterruptedException {
         if (noWait) {
-            print("%s is draining; 'cyxcloud node show %s' shows how far\n".formatted(node, node));
+            print("%s is draining; 'cyxcloud node show %s' shows the progress\n".formatted(node, node));
             return 0;
         }
         try (DrainWatch watch = watch(kafka, node)) {
@@ -198,7 +196,7 @@ public final class NodeCommand implements Callable<Integer> {
                     yield 0;
                 }
                 case CANCELLED -> {
-                    print("%s is not drained any more: somebody ended it\n".formatted(node));
+                    print("%s is no longer draining: the drain was cancelled\n".formatted(node));
                     yield FAILED;
                 }
                 case TIME_UP -> FAILED;
@@ -208,35 +206,35 @@ public final class NodeCommand implements Callable<Integer> {
 
     @Command(
             name = "cancel-drain",
-            description = "Have a draining or offline node take shards again.")
+            description = "Return a draining or offline node to service.")
     int cancelDrain(
             @Mixin NodeOptions options,
-            @Parameters(paramLabel = "NODE", description = "Its id.") String name)
+            @Parameters(paramLabel = "NODE", description = "Node id.") String name)
             throws InterruptedException {
         options.done(
                 new CancelDrain(
                         NodeOptions.commandId(),
                         NodeOptions.node(name),
                         System.currentTimeMillis()));
-        print(name + " is an ordinary member again\n");
+        print(name + " is back in service\n");
         return 0;
     }
 
     @Command(
             name = "maintenance",
-            description = "Expect a node to be silent for a while, and rebuild nothing of it.",
-            footer = "When the time is up and it is silent, it has failed.")
+            description = "Put a node into maintenance: its shards are not rebuilt while it is down.",
+            footer = "If the node is still down when the maintenance window ends, it is marked as failed.")
     int maintenance(
             @Mixin NodeOptions options,
-            @Parameters(paramLabel = "NODE", description = "Its id.") String name,
+            @Parameters(paramLabel = "NODE", description = "Node id.") String name,
             @Option(
                             names = "--for",
                             paramLabel = "TIME",
                             defaultValue = "1h",
                             description =
-                                    "Such as 30m or 8h; 7d at most (default: ${DEFAULT-VALUE}).")
+                                    "Length of the maintenance window, such as 30m or 8h; at most 7d (default: ${DEFAULT-VALUE}).")
                     String duration,
-            @Option(names = "--end", description = "End it now.") boolean end)
+            @Option(names = "--end", description = "End maintenance now.") boolean end)
             throws InterruptedException {
         NodeId node = NodeOptions.node(name);
         long nowMs = System.currentTimeMillis();
@@ -250,22 +248,21 @@ public final class NodeCommand implements Callable<Integer> {
                                 nowMs));
         print(
                 end
-                        ? node + " is an ordinary member again\n"
+                        ? node + " is back in service\n"
                         : "%s is in maintenance for %s\n".formatted(node, duration));
         return 0;
     }
 
     @Command(
             name = "remove",
-            description = "Forget a node that is offline, or that has failed and will not return.",
+            description = "Remove an offline or permanently failed node from the cluster.",
             footer = {
-                "What a failed node held is rebuilt, after repair.grace at the latest.",
-                "To replace one, see 'cyxcloud node replace'. A removed node that runs again is a"
-                        + " new member."
+                "The shards of a failed node are rebuilt, at the latest after repair.grace.",
+                "To replace a node, see 'cyxcloud node replace'. If a removed node starts again, it joins as a new member."
             })
     int remove(
             @Mixin NodeOptions options,
-            @Parameters(paramLabel = "NODE", description = "Its id.") String name)
+            @Parameters(paramLabel = "NODE", description = "Node id.") String name)
             throws InterruptedException {
         options.done(
                 new RemoveNode(

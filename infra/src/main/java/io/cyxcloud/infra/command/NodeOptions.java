@@ -11,7 +11,9 @@ import io.cyxcloud.infra.config.CyxConfig;
 import java.util.UUID;
 import picocli.CommandLine.Mixin;
 
-/** How commands about nodes reach the cluster: by its log alone. */
+/**
+ * Options and shared logic for node commands, which reach the cluster only through the event log.
+ */
 final class NodeOptions {
     @Mixin private BrokerOptions broker = new BrokerOptions();
 
@@ -23,7 +25,10 @@ final class NodeOptions {
         return broker.awaitedCluster("node");
     }
 
-    /** Has an order carried out, or throws why it is not. */
+    /**
+ * Executes an admin command.
+ * @throws OperatorException if it is rejected or its outcome is unknown
+ */
     void done(OfOperator order) throws InterruptedException {
         done(kafka(), order);
     }
@@ -45,16 +50,18 @@ final class NodeOptions {
         }
     }
 
-    /** How long a maintenance may take, ms. */
+    /**
+ * Parses the length of a maintenance window and returns it in ms.
+ */
     static long maintenanceMs(String text) {
         long ms;
         try {
             ms = ConfigValue.duration(text).toMillis();
         } catch (IllegalArgumentException e) {
-            throw new OperatorException(text + " is no time: 30m, 8h, 2d are", e);
+            throw new OperatorException("invalid duration " + text + ": expected a value such as 30m, 8h or 2d", e);
         }
         if (ms < 1 || ms > MaintainNode.FOR_MS_MAX) {
-            throw new OperatorException(text + " of maintenance: from 1s to 7d");
+            throw new OperatorException("invalid maintenance window " + text + ": expected 1s to 7d");
         }
         return ms;
     }

@@ -16,11 +16,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator's way to membership: appends an order to the log and reads its answer there. Never
- * appends again: the first may be in the log. Blocking, for one thread.
+ * Appends admin commands to the membership log and waits for their responses. It never retries an append, because the first attempt may already be in the log. Blocking; not thread-safe.
  */
 final class NodeOrders implements AutoCloseable {
-    /** A takeover of the membership partition is over by then. */
+    /**
+ * Long enough for a failover of the membership partition.
+ */
     private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
 
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);
@@ -34,10 +35,9 @@ final class NodeOrders implements AutoCloseable {
     }
 
     /**
-     * Returns why the order is refused; empty when it is carried out.
-     *
-     * @throws OperatorException when that is not known
-     */
+ * Executes a command and returns the rejection reason, or an empty string on success.
+ * @throws OperatorException if the outcome is unknown
+ */
     String execute(OfOperator order) throws InterruptedException {
         long endNs = System.nanoTime() + ANSWER_MAX.toNanos();
         AtomicReference<@Nullable String> refusal = new AtomicReference<>();
@@ -45,7 +45,7 @@ final class NodeOrders implements AutoCloseable {
             log.append(Topics.MEMBERSHIP_COMMANDS, RecordKeys.ofText(order.node().value()), order)
                     .join();
         } catch (CompletionException e) {
-            throw new OperatorException("the log does not take it: " + e.getMessage(), e);
+            throw new OperatorException("cannot append the command to the log: " + e.getMessage(), e);
         }
         while (System.nanoTime() < endNs) {
             answers.drain((_, _, event) -> {
@@ -61,13 +61,7 @@ final class NodeOrders implements AutoCloseable {
             Thread.sleep(BETWEEN_LOOKS);
         }
         throw new OperatorException(
-                "membership has not answered within "
-                        + ANSWER_MAX.toSeconds()
-                        + " s; '"
-                        + (order instanceof OfCluster
-                                ? "cyxcloud rebalance status"
-                                : "cyxcloud node show " + order.node())
-                        + "' tells later whether it was done");
+                "no response from membership within " + ANSWER_MAX.toSeconds() + " s; run '" + (order instanceof OfCluster ? "cyxcloud rebalance status" : "cyxcloud node show " + order.node()) + "' later to check whether the command was applied");
     }
 
     @Override

@@ -10,23 +10,28 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes as text. Pure. */
+/**
+ * Formats nodes as text. Pure.
+ */
 final class NodeReport {
     private static final double GIB = 1L << 30;
 
     private NodeReport() {}
 
-    /** Members: removed nodes are not shown. */
+    /**
+ * Returns all nodes except removed ones.
+ */
     static List<NodeInfo> members(ClusterMap map) {
         return map.nodes().stream().filter(node -> !node.isUnder(OrderKind.REMOVED)).toList();
     }
 
-    /** A line a node. */
+    /**
+ * Returns a table with one line per node.
+ */
     static String table(List<NodeInfo> nodes) {
         StringBuilder out = new StringBuilder();
         out.append(
-                "node                 state        location         endpoint                "
-                        + " capacity    order\n");
+                "node                 state        location         endpoint                 capacity    admin state\n");
         for (NodeInfo node : nodes) {
             out.append(
                             String.format(

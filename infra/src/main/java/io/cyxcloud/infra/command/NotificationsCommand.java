@@ -5,10 +5,12 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Tells others of objects, as buckets want it, in this process. */
+/**
+ * Runs the delivery of S3 event notifications in this process.
+ */
 @Command(
         name = "notifications",
-        description = "Deliver what buckets want webhooks and Kafka topics to be told.")
+        description = "Deliver S3 event notifications to webhooks and Kafka topics.")
 public final class NotificationsCommand implements Callable<Integer> {
     @Mixin private RoleOptions role = new RoleOptions();
 

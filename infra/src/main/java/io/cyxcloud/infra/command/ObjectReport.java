@@ -16,9 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A version of an object and where it is, as text and as JSON. Pure.
- *
- * @param chunks of all its streams, in order
+ * Formats an object version and its shard locations as text or JSON. Pure.
+ * @param chunks the chunks of all of the version's streams, in order
  */
 record ObjectReport(String bucket, String key, ObjectRow row, List<ChunkLocation> chunks) {
     ObjectReport {
@@ -35,7 +34,7 @@ record ObjectReport(String bucket, String key, ObjectRow row, List<ChunkLocation
         line(out, "etag", version.etag());
         line(out, "class", version.storageClass());
         switch (version.body()) {
-            case Inline _ -> line(out, "bytes", "in the log and in metadata's stores: no shards");
+            case Inline _ -> line(out, "bytes", "inline in the log and the metadata stores: no shards");
             case Streamed _ -> chunks.forEach(chunk -> line(out, "chunk", text(chunk)));
         }
         return out.toString();

@@ -37,19 +37,25 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** What the cluster knows of one object. */
+/**
+ * Shows the metadata and history of a single object.
+ */
 @Command(
         name = "object",
-        description = "Show where an object is, and what became of it; erase it.",
+        description = "Show an object's shard locations or history, or erase it.",
         subcommands = EraseCommand.class)
 @SuppressWarnings("NullAway.Init") // picocli sets the field
 public final class ObjectsCommand {
     private static final int CHUNKS_AT_ONCE = 1_000;
 
-    /** Lines that are sorted in memory. */
+    /**
+ * Limit on the events that are sorted in memory.
+ */
     private static final int EVENTS_MAX = 500_000;
 
-    /** Keyed by the stream that they are about. */
+    /**
+ * Topics whose records are keyed by stream.
+ */
     private static final List<Topic<?>> OF_STREAMS =
             List.of(
                     Topics.PLACEMENTS,
@@ -62,18 +68,16 @@ public final class ObjectsCommand {
 
     @Command(
             name = "show",
-            description = "Show an object and the nodes that have its shards.",
+            description = "Show an object and the nodes that store its shards.",
             footer = {
-                "A line a chunk: how many of its shards are left, and INDEX:NODE for each shard."
-                        + " NODE? was sent the shard and has not acknowledged it; INDEX:- is"
-                        + " nowhere.",
+                "Prints one line per chunk, with the number of available shards and INDEX:NODE for each shard. NODE? means that the node has not acknowledged the shard. INDEX:- means that no node stores it.",
                 "Example:",
                 "  cyxcloud object show photos 2026/cat.jpg"
             })
     int show(
             @Mixin BrokerOptions broker,
-            @Parameters(paramLabel = "BUCKET", description = "The bucket.") String bucket,
-            @Parameters(paramLabel = "KEY", description = "The object's key.") String key,
+            @Parameters(paramLabel = "BUCKET", description = "Bucket name.") String bucket,
+            @Parameters(paramLabel = "KEY", description = "Object key.") String key,
             @Option(
                             names = "--version",
                             paramLabel = "ID",
@@ -96,30 +100,29 @@ public final class ObjectsCommand {
 
     @Command(
             name = "history",
-            description = "Show what the log has of an object, the oldest first.",
+            description = "Show an object's events from the log, oldest first.",
             footer = {
-                "Of a bucket that was deleted and made again, only what is of the new one.",
+                "If the bucket was deleted and re-created, only events of the current bucket are shown.",
                 "Examples:",
                 "  cyxcloud object history photos 2026/cat.jpg",
                 "  cyxcloud object history photos 2026/cat.jpg --shards --since 2026-12-01T00:00:00Z"
             })
     int history(
             @Mixin BrokerOptions broker,
-            @Parameters(paramLabel = "BUCKET", description = "The bucket.") String bucket,
-            @Parameters(paramLabel = "KEY", description = "The object's key.") String key,
+            @Parameters(paramLabel = "BUCKET", description = "Bucket name.") String bucket,
+            @Parameters(paramLabel = "KEY", description = "Object key.") String key,
             @Option(
                             names = "--shards",
                             description =
-                                    "Also what became of its shards: sent, stored, missing,"
-                                            + " rebuilt, deleted.")
+                                    "Include shard events: placed, stored, missing, rebuilt, deleted.")
                     boolean shards,
             @Option(
                             names = "--since",
                             paramLabel = "T",
                             defaultValue = "0",
-                            description = "From this time on (ISO-8601, or ms since 1970).")
+                            description = "Show only events from this time on (ISO-8601 or Unix milliseconds).")
                     String since,
-            @Option(names = "--json", description = "Print a JSON object a line, as 'events' does.")
+            @Option(names = "--json", description = "Print one JSON object per line, in the format of 'events'.")
                     boolean json)
             throws InterruptedException {
         long sinceMs = Moment.parseMs(since);
@@ -143,8 +146,7 @@ public final class ObjectsCommand {
         }
         if (found.isEmpty()) {
             throw new OperatorException(
-                    "the log has nothing of %s in %s since %s"
-                            .formatted(key, bucket, Instant.ofEpochMilli(sinceMs)));
+                    "no events for %s in %s since %s".formatted(key, bucket, Instant.ofEpochMilli(sinceMs)));
         }
         PrintWriter out = spec.commandLine().getOut();
         found.forEach(entry -> out.println(json ? entry.json() : entry.text()));
@@ -164,7 +166,7 @@ public final class ObjectsCommand {
             feed.drain(entry -> {
                 if (found.size() == EVENTS_MAX) {
                     throw new OperatorException(
-                            "more than %,d events: --since T has fewer".formatted(EVENTS_MAX));
+                            "more than %,d events: use --since to narrow the range".formatted(EVENTS_MAX));
                 }
                 found.add(
                         new HistoryEntry(
@@ -208,13 +210,11 @@ public final class ObjectsCommand {
                         version == null ? null : version(version));
         if (found.marker() != null) {
             throw new OperatorException(
-                    "%s/%s is deleted, by the delete marker %s; 'object history' tells more"
-                            .formatted(bucket, key, found.marker().name().text()));
+                    "%s/%s is deleted (delete marker %s); see 'object history'".formatted(bucket, key, found.marker().name().text()));
         }
         if (found.row() == null) {
             throw new OperatorException(
-                    "there is no %s%s in %s; 'object history' tells what was"
-                            .formatted(key, version == null ? "" : " " + version, bucket));
+                    "there is no %s%s in %s; see 'object history' for past versions".formatted(key, version == null ? "" : " " + version, bucket));
         }
         return found.row();
     }
@@ -223,7 +223,7 @@ public final class ObjectsCommand {
         try {
             return VersionName.parse(text);
         } catch (IllegalArgumentException e) {
-            throw new OperatorException("'" + text + "' is no version id", e);
+            throw new OperatorException("invalid version id '" + text + "'", e);
         }
     }
 
@@ -242,7 +242,7 @@ public final class ObjectsCommand {
         try (ProcessContext context = ProcessContext.connect(config, false, _ -> {})) {
             return question.apply(context.metadata(config));
         } catch (MetadataUnavailableException e) {
-            throw new OperatorException("metadata does not answer: " + e.getMessage(), e);
+            throw new OperatorException("metadata is unavailable: " + e.getMessage(), e);
         }
     }
 }

@@ -24,19 +24,23 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The cluster's certificates. */
-@Command(name = "pki", description = "Make an authority; issue, renew and revoke certificates.")
+/**
+ * Manages the cluster's certificate authority and certificates.
+ */
+@Command(name = "pki", description = "Create a CA; issue, renew and revoke certificates.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class PkiCommand {
     @Spec CommandSpec spec;
 
-    /** Which authority. */
+    /**
+ * Options that select the certificate authority.
+ */
     static final class Authority {
         @Option(
                 names = "--dir",
                 paramLabel = "DIR",
                 defaultValue = "data/pki",
-                description = "The authority's folder (default: ${DEFAULT-VALUE}).")
+                description = "CA directory (default: ${DEFAULT-VALUE}).")
         Path dir;
 
         ClusterAuthority open() throws IOException {
@@ -44,15 +48,17 @@ public final class PkiCommand {
         }
     }
 
-    /** Whose certificate. */
+    /**
+ * Options that select the subject of a certificate.
+ */
     static final class Holder {
-        @Option(names = "--role", required = true, description = "One of ${COMPLETION-CANDIDATES}.")
+        @Option(names = "--role", required = true, description = "Process role: ${COMPLETION-CANDIDATES}.")
         PeerRole role;
 
         @Option(
                 names = "--name",
                 required = true,
-                description = "Its name; a node's is its node id.")
+                description = "Process name. For a node, this is its node id.")
         String name;
 
         PeerIdentity identity() {
@@ -60,14 +66,11 @@ public final class PkiCommand {
         }
     }
 
-    @Command(name = "init", description = "Make a certificate authority.")
+    @Command(name = "init", description = "Create a certificate authority.")
     int init(@Mixin Authority authority) throws IOException {
         ClusterAuthority.create(authority.dir, Clock.systemUTC());
         out().println(
-                        "made an authority in "
-                                + authority.dir
-                                + "; keep "
-                                + authority.dir.resolve("ca.key"));
+                        "created a CA in " + authority.dir + "; store " + authority.dir.resolve("ca.key") + " safely");
         return 0;
     }
 
@@ -78,7 +81,7 @@ public final class PkiCommand {
             @Option(
                             names = "--host",
                             paramLabel = "HOST",
-                            description = "DNS name or IP address it answers at; may be repeated.")
+                            description = "DNS name or IP address of the process. May be repeated.")
                     @Nullable List<String> hosts)
             throws IOException {
         List<String> named = hosts == null ? new ArrayList<>() : hosts;
@@ -90,20 +93,18 @@ public final class PkiCommand {
     @Command(
             name = "renew",
             description =
-                    "Issue certificates again, with new keys, in the same files: running processes"
-                            + " take them up by themselves.")
+                    "Reissue certificates with new keys into the same files. Running processes reload them automatically.")
     int renew(
             @Mixin Authority authority,
-            @Option(names = "--role", description = "One of ${COMPLETION-CANDIDATES}.")
+            @Option(names = "--role", description = "Process role: ${COMPLETION-CANDIDATES}. Requires --name.")
                     @Nullable PeerRole role,
-            @Option(names = "--name", description = "Its name; with --role.") @Nullable String name,
+            @Option(names = "--name", description = "Process name. Requires --role.") @Nullable String name,
             @Option(
                             names = "--within-days",
                             paramLabel = "N",
                             defaultValue = "30",
                             description =
-                                    "Without --name: those that run out so soon"
-                                            + " (default: ${DEFAULT-VALUE}).")
+                                    "Without --name, renew all certificates that expire within this many days (default: ${DEFAULT-VALUE}).")
                     int withinDays)
             throws IOException {
         ClusterAuthority opened = authority.open();
@@ -113,13 +114,13 @@ public final class PkiCommand {
         } else if (role == null && name == null) {
             holders = runningOut(opened, Duration.ofDays(withinDays));
         } else {
-            throw new OperatorException("--role and --name belong together");
+            throw new OperatorException("--role and --name must be used together");
         }
         for (PeerIdentity holder : holders) {
             out().println("renewed " + opened.renew(holder).certificate());
         }
         if (holders.isEmpty()) {
-            out().println("nothing runs out within " + withinDays + " days");
+            out().println("no certificate expires within " + withinDays + " days");
         }
         return 0;
     }
@@ -138,21 +139,18 @@ public final class PkiCommand {
     @Command(
             name = "revoke",
             description =
-                    "Revoke all certificates of a process: new connections are refused and existing"
-                            + " ones end, wherever ca.crl lies beside ca.crt.")
+                    "Revoke all certificates of a process. Every machine that has the new ca.crl next to ca.crt rejects new connections from the process and closes existing ones.")
     int revoke(@Mixin Authority authority, @Mixin Holder holder) throws IOException {
         int count = authority.open().revoke(holder.identity());
         out().println(
-                        "revoked %d of %s; copy %s to every machine, beside ca.crt"
-                                .formatted(
-                                        count, holder.identity(), authority.dir.resolve("ca.crl")));
+                        "revoked %d of %s; copy %s to every machine, next to ca.crt".formatted(count, holder.identity(), authority.dir.resolve("ca.crl")));
         return 0;
     }
 
-    @Command(name = "list", description = "Print what was issued: state, end, serial, holder.")
+    @Command(name = "list", description = "List issued certificates: state, expiry, serial number and subject.")
     int list(
             @Mixin Authority authority,
-            @Option(names = "--json", description = "A JSON object a line.") boolean json)
+            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws IOException {
         Instant now = Instant.now();
         List<CertificateRow> rows =
@@ -166,7 +164,9 @@ public final class PkiCommand {
         return 0;
     }
 
-    /** What was issued, as it is printed. */
+    /**
+ * One line of {@code pki list}.
+ */
     private record CertificateRow(String state, Instant notAfter, String serial, String holder) {
         static CertificateRow of(IssuedCertificate issued, Instant now) {
             String state =

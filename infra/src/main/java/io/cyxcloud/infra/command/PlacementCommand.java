@@ -5,10 +5,12 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Runs metadata: the folds of the log and their query server in this process. */
+/**
+ * Runs a metadata instance (the log folds and their query server) in this process.
+ */
 @Command(
         name = "placement",
-        description = "Run metadata: the folds of the log and their query server.")
+        description = "Run a metadata instance (log folds and query server).")
 public final class PlacementCommand implements Callable<Integer> {
     @Mixin private RoleOptions role = new RoleOptions();
 

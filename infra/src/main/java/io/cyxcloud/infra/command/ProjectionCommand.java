@@ -20,10 +20,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Keeps tables of a PostgreSQL database what the log says; its subcommands look after them. */
+/**
+ * Projects the event log into PostgreSQL tables. Its subcommands administer the tables.
+ */
 @Command(
         name = "projection",
-        description = "Keep the log as tables of a PostgreSQL database, for queries.",
+        description = "Project the event log into PostgreSQL tables for SQL queries.",
         synopsisSubcommandLabel = "[COMMAND]")
 @SuppressWarnings("NullAway.Init") // picocli sets the field
 public final class ProjectionCommand implements Callable<Integer> {
@@ -36,10 +38,10 @@ public final class ProjectionCommand implements Callable<Integer> {
         return role.run(RoleKind.PROJECTION::start);
     }
 
-    @Command(name = "lag", description = "Show how far the tables are behind the log.")
+    @Command(name = "lag", description = "Show how many records the tables lag behind the log.")
     int lag(
             @Mixin BrokerOptions broker,
-            @Option(names = "--json", description = "A JSON object a line.") boolean json)
+            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws InterruptedException {
         CyxConfig config = broker.awaitedCluster("projection");
         ProjectionConfig tables = ProjectionRole.translated(config.projection());
@@ -57,16 +59,15 @@ public final class ProjectionCommand implements Callable<Integer> {
     }
 
     /**
-     * How far the tables are behind a topic.
-     *
-     * @param behind records
-     */
+ * The lag of the tables for one topic.
+ * @param behind number of records that are not yet applied
+ */
     private record TopicLag(String topic, long behind) {}
 
     @Command(
             name = "reset",
-            description = "Empty the tables; they are filled again from the beginning of the log.",
-            footer = "A projection that runs goes on by itself.")
+            description = "Empty the tables, so that they are rebuilt from the start of the log.",
+            footer = "A running projection refills the tables automatically.")
     int reset(@Mixin BrokerOptions broker) throws InterruptedException {
         ProjectionConfig tables =
                 ProjectionRole.translated(broker.awaitedCluster("projection").projection());

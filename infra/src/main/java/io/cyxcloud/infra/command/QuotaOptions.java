@@ -6,15 +6,17 @@ import io.cyxcloud.infra.config.ByteSize;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What a quota is to be; without any option it stays as it is. */
+/**
+ * Options that change a quota. Limits that are not specified keep their values.
+ */
 final class QuotaOptions {
-    @Option(names = "--size", paramLabel = "SIZE", description = "Such as 10GiB; 0 for any.")
+    @Option(names = "--size", paramLabel = "SIZE", description = "Maximum total size, such as 10GiB. 0 means unlimited.")
     private @Nullable String size;
 
     @Option(
             names = "--objects",
             paramLabel = "N",
-            description = "How many, each version counted; 0 for any.")
+            description = "Maximum number of objects, counting every version. 0 means unlimited.")
     private @Nullable Long objects;
 
     Quota of(Quota now) {
@@ -28,7 +30,9 @@ final class QuotaOptions {
         }
     }
 
-    /** For people. */
+    /**
+ * Formats a quota for display.
+ */
     static String text(Quota quota) {
         return "up to %s and %s"
                 .formatted(

@@ -25,48 +25,51 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Looks after the moving of shards between nodes. */
+/**
+ * Monitors and controls the rebalancing of shards between nodes.
+ */
 @Command(
         name = "rebalance",
-        description = "Watch, pause or resume the balancing of nodes.",
+        description = "Show, pause or resume rebalancing.",
         synopsisSubcommandLabel = "COMMAND")
 @SuppressWarnings("NullAway.Init") // picocli sets the field
 public final class RebalanceCommand {
-    /** What repair processes begin with as well; of a thousand nodes 200,000 records. */
+    /**
+ * The same window that repair processes read at startup: 200,000 records for 1,000 nodes.
+ */
     private static final Duration HEARTBEATS = Duration.ofMinutes(3);
 
     @Spec private CommandSpec spec;
 
     @Command(
             name = "pause",
-            description = "Order no more shards to other nodes, until 'resume'.",
-            footer = "What is on its way arrives. Repairs and drains go on.")
+            description = "Stop scheduling shard moves until 'resume'.",
+            footer = "Moves that are in flight complete. Repairs and drains continue.")
     int pause(@Mixin NodeOptions options) throws InterruptedException {
         options.done(new PauseRebalance(NodeOptions.commandId(), System.currentTimeMillis()));
         print("rebalancing is paused\n");
         return 0;
     }
 
-    @Command(name = "resume", description = "Go on with it.")
+    @Command(name = "resume", description = "Resume rebalancing.")
     int resume(@Mixin NodeOptions options) throws InterruptedException {
         options.done(new ResumeRebalance(NodeOptions.commandId(), System.currentTimeMillis()));
-        print("rebalancing goes on\n");
+        print("rebalancing is active\n");
         return 0;
     }
 
     @Command(
             name = "status",
             description =
-                    "Show how full the nodes are, how far repair and balancing make way for"
-                            + " reads, and whether balancing is paused.")
+                    "Show node utilization, the repair and rebalancing throttle, and whether rebalancing is paused.")
     int status(
             @Mixin NodeOptions options,
-            @Option(names = "--json", description = "As a JSON object.") boolean json)
+            @Option(names = "--json", description = "Print a JSON object.") boolean json)
             throws InterruptedException {
         CyxConfig config = options.config();
         KafkaAccess kafka = BrokerLink.access(config.kafka());
         ForegroundPace pace =
-                new ForegroundPace(PaceLimits.of(config.repair().paceFloorPercent() / 100.0));
+                new ForegroundPace(PaceLimits.of(config.repair().throttleFloorPercent() / 100.0));
         Map<NodeId, Long> usedBytes = new HashMap<>();
         EventFeed beats =
                 new EventFeed(
@@ -106,13 +109,12 @@ public final class RebalanceCommand {
     }
 
     /**
-     * For programs.
-     *
-     * @param usedShare of what all nodes may use, 0 to 1
-     * @param skew by how much a node's share differs at most
-     * @param usedShares by node
-     * @param budgetShare of their budgets that repair and balancing may use, 0 to 1
-     */
+ * The JSON form of the status.
+ * @param usedShare fraction of the cluster's usable capacity in use, 0 to 1
+ * @param skew largest difference between a node's utilization and the cluster's
+ * @param usedShares utilization by node
+ * @param budgetShare fraction of their budgets that repair and rebalancing may use, 0 to 1
+ */
     private record Balance(
             boolean paused,
             double usedShare,
@@ -120,29 +122,25 @@ public final class RebalanceCommand {
             Map<NodeId, Double> usedShares,
             double budgetShare) {}
 
-    /** What follows from the last minutes; repair processes know some more. */
+    /**
+ * Formats the throttle as derived from the last few minutes. Repair processes have a longer history.
+ */
     static String report(ForegroundPace pace) {
         String reads =
                 pace.nowUs() == 0
-                        ? "gateways read nothing"
-                        : "reads of gateways take %.1f ms at a node".formatted(pace.nowUs() / 1_000)
-                                + (Double.isInfinite(pace.quietUs())
-                                        ? ""
-                                        : ", %.1f in quiet times"
-                                                .formatted(pace.quietUs() / 1_000));
+                        ? "no gateway reads"
+                        : "gateway read latency is %.1f ms at a node".formatted(pace.nowUs() / 1_000) + (Double.isInfinite(pace.quietUs()) ? "" : ", baseline %.1f ms".formatted(pace.quietUs() / 1_000));
         return "repair and balancing may use %.0f %% of their budgets: %s%n"
                 .formatted(100 * pace.pace().ofCluster(), reads);
     }
 
-    /** A line on the whole, and one a node. */
+    /**
+ * Formats one summary line followed by one line per node.
+ */
     static String report(boolean isPaused, ClusterBalance balance) {
         StringBuilder text = new StringBuilder();
         text.append(
-                "rebalancing %s; the nodes use %.1f %% of what they may, and differ by up to %.1f %%\n"
-                        .formatted(
-                                isPaused ? "is paused" : "goes on",
-                                100 * balance.clusterShare(),
-                                100 * balance.skew()));
+                "rebalancing %s; the nodes use %.1f %% of their capacity and differ by up to %.1f %%\n".formatted(isPaused ? "is paused" : "is active", 100 * balance.clusterShare(), 100 * balance.skew()));
         balance.shares()
                 .forEach((node, share) ->
                         text.append(

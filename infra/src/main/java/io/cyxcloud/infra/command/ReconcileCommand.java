@@ -82,8 +82,7 @@ public final class ReconcileCommand implements Callable<Integer> {
                     "\n",
                     "Metadata matches the log again, and shard deletion has resumed.",
                     lost,
-                    "Next: run 'cyxcloud verify', direct 'cyxcloud log export' to a new place, and"
-                            + " run 'cyxcloud projection reset' if you use the projection.");
+                    "Next: run 'cyxcloud verify', direct 'cyxcloud log export' to a new location, and run 'cyxcloud projection reset' if you use the projection.");
         }
     }
 
@@ -130,7 +129,9 @@ public final class ReconcileCommand implements Callable<Integer> {
         return new Result(true, lostCount, lostCount == 0 ? null : file.toString());
     }
 
-    /** The rebuild deletes these events, so they are on disk first. */
+    /**
+ * Saves the lost changes durably, because the rebuild deletes their events.
+ */
     private long saveLostChanges(CyxConfig.Kafka kafka, Path file)
             throws IOException, InterruptedException {
         boolean created = DurableFiles.create(file, new byte[0], DurableFiles.OWNER_ONLY);

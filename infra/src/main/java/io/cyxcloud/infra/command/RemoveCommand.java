@@ -22,19 +22,19 @@ import picocli.CommandLine.Spec;
             "Examples:",
             "  cyxcloud rm s3://photos/2026/cat.jpg",
             "  cyxcloud rm -r s3://photos/2026/",
-            "What is deleted by mistake: 'cyxcloud bucket rewind'."
+            "To undo an accidental deletion, see 'cyxcloud bucket rewind'."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class RemoveCommand implements Callable<Integer> {
-    @Parameters(index = "0", paramLabel = "PLACE", description = "s3://BUCKET/KEY.")
+    @Parameters(index = "0", paramLabel = "LOCATION", description = "s3://BUCKET/KEY.")
     private String place;
 
     @Option(
             names = {"-r", "--recursive"},
-            description = "All objects whose keys begin so.")
+            description = "Delete all objects whose keys start with KEY.")
     private boolean recursive;
 
-    @Option(names = "--json", description = "Print what was done as a JSON object.")
+    @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
 
     @Mixin private EndpointOptions options = new EndpointOptions();
@@ -60,9 +60,9 @@ public final class RemoveCommand implements Callable<Integer> {
 
     private static long one(S3Endpoint endpoint, Remote object) {
         if (object.key().isEmpty()) {
-            throw new OperatorException(object + " is a bucket: -r deletes all that is in it");
+            throw new OperatorException(object + " is a bucket: use -r to delete all of its objects");
         }
-        var _ = endpoint.find(object); // S3 says nothing of a key that is not there
+        var _ = endpoint.find(object); // DeleteObjects does not report a missing key.
         endpoint.delete(object.bucket(), List.of(object.key()));
         return 1;
     }

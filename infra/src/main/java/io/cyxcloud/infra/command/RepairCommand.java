@@ -5,8 +5,10 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Runs the repair of lost and corrupt shards in this process. */
-@Command(name = "repair", description = "Run the repair of lost and corrupt shards.")
+/**
+ * Runs the repair service in this process.
+ */
+@Command(name = "repair", description = "Run the repair service for lost and corrupt shards.")
 public final class RepairCommand implements Callable<Integer> {
     @Mixin private RoleOptions role = new RoleOptions();
 

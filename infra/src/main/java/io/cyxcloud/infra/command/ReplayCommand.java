@@ -21,31 +21,31 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Folds the log again into fresh stores. */
+/**
+ * Replays the event log into new state stores.
+ */
 @Command(
         name = "replay",
-        description = "Fold the event log into fresh stores, and print their digests.",
+        description = "Replay the event log into new stores and print their digests.",
         footer =
-                "Exit code: 0 done, and equal to the digests of --to if they were given; 1 failed,"
-                        + " or different.")
+                "Exit code: 0 on success, 1 on failure or if the digests differ from those in --to.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class ReplayCommand implements Callable<Integer> {
     @Option(
             names = "--into",
             required = true,
             paramLabel = "DIR",
-            description = "Folder of the stores; new, or empty.")
+            description = "Directory for the stores. Must be new or empty.")
     private Path into;
 
     @Option(
             names = "--to",
             paramLabel = "T",
             description =
-                    "A time (ISO-8601, or ms since 1970), or a file that 'cyxcloud state digest"
-                            + " --json' wrote. Default: all there is.")
+                    "Where to stop: a time (ISO-8601 or Unix milliseconds), or a file written by 'cyxcloud state digest --json'. Default: the end of the log.")
     private @Nullable String to;
 
-    @Option(names = "--json", description = "Print each partition, as JSON.")
+    @Option(names = "--json", description = "Print each partition's digest as JSON.")
     private boolean json;
 
     @Mixin private BrokerOptions broker = new BrokerOptions();
@@ -87,14 +87,14 @@ public final class ReplayCommand implements Callable<Integer> {
         try {
             return replay.run(end);
         } catch (IOException | IllegalStateException e) {
-            throw new OperatorException("the replay ended: " + e.getMessage(), e);
+            throw new OperatorException("the replay failed: " + e.getMessage(), e);
         }
     }
 
     private static void report(PrintWriter err, Replay.Progress progress) {
         err.printf(
                 Locale.ROOT,
-                "%-8s %,13d records, %,11d a second, %,13d offsets left%n",
+                "%-8s %,13d records, %,11d per second, %,13d offsets left%n",
                 progress.table().name().toLowerCase(Locale.ROOT),
                 progress.recordCount(),
                 progress.recordsPerSecond(),

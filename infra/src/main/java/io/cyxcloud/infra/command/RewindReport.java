@@ -14,8 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Prints what a rewind does: a line a change, as text or as JSON, how far it is each second, and a
- * summary. For one thread.
+ * Prints the output of a point-in-time restore as text or JSON: one line per change, progress once per second, and a summary. Not thread-safe.
  */
 final class RewindReport implements BucketRewind.Progress {
     private static final long PROGRESS_EVERY_NS = TimeUnit.SECONDS.toNanos(1);
@@ -29,10 +28,9 @@ final class RewindReport implements BucketRewind.Progress {
     private long saidNs;
 
     /**
-     * Begins.
-     *
-     * @param err where progress goes
-     */
+ * Creates a report.
+ * @param err receives the progress lines
+ */
     RewindReport(PrintWriter out, PrintWriter err, boolean json, LongSupplier nowNs) {
         this.out = out;
         this.err = err;
@@ -74,14 +72,13 @@ final class RewindReport implements BucketRewind.Progress {
             saidNs = nowNs.getAsLong();
             err.printf(
                     Locale.ROOT,
-                    "%,d keys looked at, %,d changes%n",
+                    "%,d keys scanned, %,d changes%n",
                     keyCount,
                     counts.values().stream().mapToLong(Long::longValue).sum());
             err.flush();
         }
     }
 
-    /** The summary. */
     void end() {
         if (json) {
             ObjectNode line = JsonNodeFactory.instance.objectNode();
@@ -93,8 +90,7 @@ final class RewindReport implements BucketRewind.Progress {
         } else {
             out.printf(
                     Locale.ROOT,
-                    "%,d keys looked at: %,d changes planned, %,d made, %,d overtaken by writes,"
-                            + " %,d impossible%n",
+                    "%,d keys scanned: %,d changes planned, %,d made, %,d overtaken by writes, %,d impossible%n",
                     lookedAt,
                     count(Outcome.PLANNED),
                     count(Outcome.MADE),
@@ -104,7 +100,9 @@ final class RewindReport implements BucketRewind.Progress {
         out.flush();
     }
 
-    /** Whether nothing was left as it is. */
+    /**
+ * Returns whether no change was skipped.
+ */
     boolean isWhole() {
         return count(Outcome.OVERTAKEN) + count(Outcome.IMPOSSIBLE) == 0;
     }
@@ -113,7 +111,9 @@ final class RewindReport implements BucketRewind.Progress {
         return counts.getOrDefault(outcome, 0L);
     }
 
-    /** A key on a line of its own, whatever characters it has. */
+    /**
+ * Escapes control characters so that a key always occupies one line.
+ */
     private static String shown(String key) {
         StringBuilder shown = new StringBuilder(key.length());
         key.codePoints()

@@ -11,28 +11,31 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What every command that runs one role has in common. */
+/**
+ * Options and lifecycle shared by all commands that run a single role.
+ */
 final class RoleOptions {
     /**
-     * Starts the role; closing what it returns stops it. When it stops by itself it tells {@code
-     * ended} why.
-     */
+ * Starts a role. Closing the returned object stops it. If the role stops on its own, it passes the reason to the callback.
+ */
     interface Start {
         AutoCloseable start(CyxConfig config, Consumer<String> ended) throws Exception;
     }
 
     @Mixin private ConfigOptions config = new ConfigOptions();
 
-    @Option(names = "--child", hidden = true, description = "Ends when standard input does.")
+    @Option(names = "--child", hidden = true, description = "Exit when standard input is closed.")
     private boolean child;
 
     @Option(
             names = "--log-file",
             paramLabel = "FILE",
-            description = "Writes the log there, not to standard error.")
+            description = "Write the log to this file instead of standard error.")
     private @Nullable Path logFile;
 
-    /** Runs the role until it is told to stop. */
+    /**
+ * Runs the role until the process receives a stop request.
+ */
     int run(Start start) throws Exception {
         if (logFile == null) {
             LogSetup.toConsole();

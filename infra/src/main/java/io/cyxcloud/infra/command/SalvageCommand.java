@@ -27,31 +27,30 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Brings objects back when the log and every export of it are lost. */
+/**
+ * Recovers objects from node disks when the event log and all of its exports are lost.
+ */
 @Command(
         name = "salvage",
-        description = "Bring objects back from nodes' disks when the log is lost.",
+        description = "Recover objects from node disks after the log is lost.",
         footer = {
-            "For when there is no export of the log, or to get what was written behind the last.",
-            "The nodes must be stopped, and all their folders be here. What comes back: objects,"
-                    + " with metadata and tags; also some that were deleted, and uploads that were"
-                    + " not completed. Objects up to ingest.inlineSizeMax are in the log alone and"
-                    + " come from the newest copy that a node has of it (node.logCopyMax).",
+            "Use it when there is no export of the log, or to recover objects written after the last export.",
+            "The nodes must be stopped, and all their data directories must be accessible on this machine. Objects are recovered with their metadata and tags. The result may include deleted objects and incomplete uploads. Objects up to ingest.inlineSizeMax are stored only in the log and are recovered from the newest log copy on a node (node.logCopyMax).",
             "Examples:",
             "  cyxcloud salvage data/nodes --to restored",
             "  cyxcloud salvage /mnt/node-* --key-file master.key --to s3:// --endpoint URL",
-            "Exit code: 0 all that was found is back, 1 it is not."
+            "Exit code: 0 if every object found was recovered, 1 otherwise."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class SalvageCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "DIR", arity = "1..*", description = "Folders of nodes, or above.")
+    @Parameters(paramLabel = "DIR", arity = "1..*", description = "Node data directories, or their parent directories.")
     private List<Path> folders;
 
     @Option(
             names = "--to",
-            paramLabel = "PLACE",
+            paramLabel = "LOCATION",
             required = true,
-            description = "A new folder, or s3:// for new buckets at the endpoint.")
+            description = "A new directory, or s3:// to create new buckets at the endpoint.")
     private String to;
 
     @Option(
@@ -64,18 +63,18 @@ public final class SalvageCommand implements Callable<Integer> {
     @Option(
             names = "--passphrase",
             paramLabel = "FILE",
-            description = "File with the passphrase that locks it.")
+            description = "File that contains the key file's passphrase.")
     private @Nullable Path passphrase;
 
-    @Option(names = "--bucket", paramLabel = "NAME", description = "Only this one; repeatable.")
+    @Option(names = "--bucket", paramLabel = "NAME", description = "Recover only this bucket. May be repeated.")
     private Set<String> buckets = new HashSet<>();
 
     @Option(
             names = "--versions",
-            description = "With s3://: bring back what was overwritten, too, as versions.")
+            description = "With --to s3://, also recover overwritten objects as versions.")
     private boolean versions;
 
-    @Option(names = "--json", description = "Print the outcome as JSON.")
+    @Option(names = "--json", description = "Print the result as JSON.")
     private boolean json;
 
     @Mixin private EndpointOptions endpoint = new EndpointOptions();
@@ -104,8 +103,8 @@ public final class SalvageCommand implements Callable<Integer> {
     }
 
     private KeyRing keys() throws IOException {
-        if (!Files.exists(keyFile)) { // opening would make a new one
-            throw new OperatorException(keyFile + " is not there: expected the gateways' key file");
+        if (!Files.exists(keyFile)) { // Opening a missing key file would create a new one.
+            throw new OperatorException(keyFile + " does not exist: expected the gateways' key file");
         }
         try {
             return passphrase == null
@@ -117,10 +116,7 @@ public final class SalvageCommand implements Callable<Integer> {
     }
 
     private static String text(SalvageReport report) {
-        return """
-        %,d versions of %,d objects are back, %,d bytes; %,d are not
-        %,d streams: %,d do not say what they are, %,d end too early; %,d bodies in the log\
-        """
+        return "%,d versions of %,d objects recovered, %,d bytes; %,d failed\n%,d streams: %,d unlabelled, %,d incomplete; %,d inline bodies from the log"
                 .formatted(
                         report.versionCount(),
                         report.objectCount(),

@@ -42,15 +42,16 @@ import picocli.CommandLine.Spec;
 import software.sava.core.accounts.PublicKey;
 import software.sava.core.accounts.Signer;
 
-/** Pays node operators for a day. */
+/**
+ * Pays node operators for one day of usage.
+ */
 @Command(
         name = "settle",
-        description = "Pay node operators for a day that is closed.",
+        description = "Pay node operators for a closed day.",
         footer = {
-            "Without --rpc it only says what would be paid.",
-            "Nobody is paid twice for a day: a run that was cut off is followed by another one, with"
-                    + " the amounts of the first.",
-            "WALLETS has lines 'NODE ADDRESS', or 'NODE -' for a node that earns nothing.",
+            "Without --rpc, only prints the amounts that would be paid.",
+            "A day is never paid twice. If a run is interrupted, run it again: it resumes with the original amounts.",
+            "The --wallets file has one line per node: 'NODE ADDRESS', or 'NODE -' for a node that is not paid.",
             "Examples:",
             "  cyxcloud settle 2026-12-20 --wallets wallets --gib-hour 13 --gib-out 5000",
             "  ... --rpc https://solana.example.org --key payer.json"
@@ -60,48 +61,50 @@ public final class SettleCommand implements Callable<Integer> {
     private static final String NOBODY = "-";
     private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
 
-    /** What it takes to pay. */
+    /**
+ * Options that are required to make payments.
+ */
     private static final class Payment {
         @Option(
                 names = "--rpc",
                 required = true,
                 paramLabel = "URL",
-                description = "Node of Solana. With it payments are made.")
+                description = "Solana RPC endpoint. Payments are made only if this is set.")
         private URI rpc;
 
         @Option(
                 names = "--key",
                 required = true,
                 paramLabel = "FILE",
-                description = "Key pair that pays, as Solana's tools write it.")
+                description = "The payer's key pair, in the format of the Solana CLI.")
         private Path key;
     }
 
-    @Parameters(paramLabel = "DAY", description = "Such as 2026-12-20.")
+    @Parameters(paramLabel = "DAY", description = "Day to settle, such as 2026-12-20.")
     private String day;
 
     @Option(
             names = "--wallets",
             required = true,
             paramLabel = "FILE",
-            description = "Who is paid for which node.")
+            description = "File that maps nodes to wallet addresses.")
     private Path wallets;
 
     @Option(
             names = "--gib-hour",
             required = true,
             paramLabel = "LAMPORTS",
-            description = "For a GiB stored for an hour.")
+            description = "Price per GiB stored for one hour.")
     private BigDecimal gibHour;
 
     @Option(
             names = "--gib-out",
             defaultValue = "0",
             paramLabel = "LAMPORTS",
-            description = "For a GiB that gateways read (default: ${DEFAULT-VALUE}).")
+            description = "Price per GiB read by gateways (default: ${DEFAULT-VALUE}).")
     private BigDecimal gibOut;
 
-    @Option(names = "--json", description = "Print a JSON object a line.")
+    @Option(names = "--json", description = "Print one JSON object per line.")
     private boolean json;
 
     @ArgGroup(exclusive = false)
@@ -121,7 +124,7 @@ public final class SettleCommand implements Callable<Integer> {
                                 .findFirst()
                                 .orElseThrow(() ->
                                         new OperatorException(
-                                                of + " is not closed: 'cyxcloud usage close'"));
+                                                of + " is not closed: run 'cyxcloud usage close'"));
         PayoutPlanned proposed =
                 new PayoutPlanned(
                         of,
@@ -137,7 +140,7 @@ public final class SettleCommand implements Callable<Integer> {
     private static Payout look(SettlementLog log, PayoutPlanned proposed) {
         Payout payout = new Payout(proposed.day());
         log.read(payout::apply);
-        payout.apply(proposed); // has no effect where there is a plan
+        payout.apply(proposed); // No effect if the log already has a plan.
         return payout;
     }
 
@@ -161,11 +164,13 @@ public final class SettleCommand implements Callable<Integer> {
             return Signer.createFromKeyPair(pair);
         } catch (IOException | RuntimeException e) {
             throw new OperatorException(
-                    file + " is no key pair: expected an array of 64 numbers", e);
+                    file + " is not a key pair: expected an array of 64 numbers", e);
         }
     }
 
-    /** Of every node that did something. */
+    /**
+ * Reads the wallets file and checks that it covers every node in the statement.
+ */
     private Map<String, String> wallets(Statement statement) throws IOException {
         Map<String, String> known = new HashMap<>();
         for (String line : Files.readAllLines(wallets)) {
@@ -188,7 +193,7 @@ public final class SettleCommand implements Callable<Integer> {
                         .toList();
         if (!unknown.isEmpty()) {
             throw new OperatorException(
-                    wallets + " does not say who is paid for " + String.join(", ", unknown));
+                    wallets + " has no wallet for " + String.join(", ", unknown));
         }
         known.values().removeIf(NOBODY::equals);
         return known;
@@ -200,12 +205,14 @@ public final class SettleCommand implements Callable<Integer> {
                 return text;
             }
         } catch (RuntimeException e) {
-            throw new OperatorException(wallets + ": '" + text + "' is no address", e);
+            throw new OperatorException(wallets + ": '" + text + "' is not a valid address", e);
         }
-        throw new OperatorException(wallets + ": '" + text + "' is no address");
+        throw new OperatorException(wallets + ": '" + text + "' is not a valid address");
     }
 
-    /** What a wallet gets; the payment is null while it is not made. */
+    /**
+ * The amount due to one wallet. The payment is null until it has been made.
+ */
     private record Share(String wallet, long lamports, @Nullable String payment) {}
 
     private void show(Payout payout) {
@@ -221,7 +228,7 @@ public final class SettleCommand implements Callable<Integer> {
         if (json) {
             out.print(EventJson.lines(shares));
         } else if (shares.isEmpty()) {
-            out.println("nobody has earned anything");
+            out.println("no payments are due");
         } else {
             shares.forEach(share -> out.println(text(share)));
         }

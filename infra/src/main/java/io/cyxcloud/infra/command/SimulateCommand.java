@@ -22,15 +22,16 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Runs the real rules on a simulated cluster. */
+/**
+ * Runs the production placement and repair logic on a simulated cluster.
+ */
 @Command(
         name = "simulate",
         description = {
-            "Run the real rules on a simulated cluster.",
-            "Things go wrong in it all the time; every step is checked, and how durable the cluster"
-                    + " is follows from what was measured."
+            "Run the production logic on a simulated cluster.",
+            "Injects faults continuously, checks invariants at every step, and estimates durability from the measurements."
         },
-        footer = "Exit code: 0 every check held; 1 one did not. The same options print the same.")
+        footer = "Exit code: 0 if all checks pass, 1 otherwise. The output is deterministic for the same options.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class SimulateCommand implements Callable<Integer> {
     private static final double YEAR_MS = 365.25 * 24 * 3_600_000;
@@ -39,7 +40,7 @@ public final class SimulateCommand implements Callable<Integer> {
             names = "--years",
             defaultValue = "1",
             paramLabel = "N",
-            description = "Simulated time. Default: ${DEFAULT-VALUE}.")
+            description = "Simulated time in years. Default: ${DEFAULT-VALUE}.")
     private double years;
 
     @Option(
@@ -60,21 +61,21 @@ public final class SimulateCommand implements Callable<Integer> {
             names = "--racks",
             defaultValue = "4",
             paramLabel = "N",
-            description = "In each datacenter. Default: ${DEFAULT-VALUE}.")
+            description = "Racks per datacenter. Default: ${DEFAULT-VALUE}.")
     private int racks;
 
     @Option(
             names = "--disks",
             defaultValue = "4",
             paramLabel = "N",
-            description = "In each node. Default: ${DEFAULT-VALUE}.")
+            description = "Disks per node. Default: ${DEFAULT-VALUE}.")
     private int disks;
 
     @Option(
             names = "--chunks",
             defaultValue = "20000",
             paramLabel = "N",
-            description = "Up to 16 million. Default: ${DEFAULT-VALUE}.")
+            description = "Number of chunks, up to 16 million. Default: ${DEFAULT-VALUE}.")
     private int chunks;
 
     @Option(
@@ -95,14 +96,14 @@ public final class SimulateCommand implements Callable<Integer> {
             names = "--afr",
             defaultValue = "0.04",
             paramLabel = "RATE",
-            description = "Nodes lost for good, a node and year. Default: ${DEFAULT-VALUE}.")
+            description = "Permanent failures per node per year. Default: ${DEFAULT-VALUE}.")
     private double afr;
 
     @Option(
             names = "--disk-afr",
             defaultValue = "0.02",
             paramLabel = "RATE",
-            description = "Disks lost, a disk and year. Default: ${DEFAULT-VALUE}.")
+            description = "Failures per disk per year. Default: ${DEFAULT-VALUE}.")
     private double diskAfr;
 
     @Option(
@@ -110,43 +111,42 @@ public final class SimulateCommand implements Callable<Integer> {
             defaultValue = "1",
             paramLabel = "RATE",
             description =
-                    "Outages of some minutes, a node and year; racks have a tenth of it,"
-                            + " datacenters a twentieth. Default: ${DEFAULT-VALUE}.")
+                    "Outages of a few minutes per node per year. Racks use 1/10 of this rate and datacenters 1/20. Default: ${DEFAULT-VALUE}.")
     private double outages;
 
     @Option(
             names = "--rack-losses",
             defaultValue = "0",
             paramLabel = "RATE",
-            description = "Whole racks lost, a rack and year. Default: ${DEFAULT-VALUE}.")
+            description = "Permanent losses per rack per year. Default: ${DEFAULT-VALUE}.")
     private double rackLosses;
 
     @Option(
             names = "--replace-hours",
             defaultValue = "24",
             paramLabel = "N",
-            description = "From a loss to the new node or disk. Default: ${DEFAULT-VALUE}.")
+            description = "Hours until a failed node or disk is replaced. Default: ${DEFAULT-VALUE}.")
     private double replaceHours;
 
     @Option(
             names = "--grace-minutes",
             defaultValue = "15",
             paramLabel = "N",
-            description = "repair.grace. Default: ${DEFAULT-VALUE}.")
+            description = "Value of repair.grace in minutes. Default: ${DEFAULT-VALUE}.")
     private double graceMinutes;
 
     @Option(
             names = "--repairers",
             defaultValue = "1",
             paramLabel = "N",
-            description = "Repair processes, each with its budget. Default: ${DEFAULT-VALUE}.")
+            description = "Number of repair processes, each with its own budget. Default: ${DEFAULT-VALUE}.")
     private int repairers;
 
     @Option(
             names = "--repair-rate",
             defaultValue = "50MiB",
             paramLabel = "SIZE",
-            description = "That one repair moves in a second. Default: ${DEFAULT-VALUE}.")
+            description = "Throughput of one repair, per second. Default: ${DEFAULT-VALUE}.")
     private String repairRate;
 
     @Option(
@@ -156,7 +156,7 @@ public final class SimulateCommand implements Callable<Integer> {
             description = "Default: ${DEFAULT-VALUE}.")
     private long seed;
 
-    @Option(names = "--plot", paramLabel = "FILE.svg", description = "Draw redundancy over time.")
+    @Option(names = "--plot", paramLabel = "FILE.svg", description = "Write a plot of redundancy over time to this file.")
     private @Nullable Path plot;
 
     @Option(names = "--json", description = "Print JSON.")

@@ -20,24 +20,27 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Looks at the state of a running cluster. */
-@Command(name = "state", description = "Look at the state of a running cluster.")
+/**
+ * Inspects the state stores of a running cluster.
+ */
+@Command(name = "state", description = "Inspect the state stores of a running cluster.")
 @SuppressWarnings("NullAway.Init") // picocli sets the field
 public final class StateCommand {
-    /** For one partition: the server's own limit. */
+    /**
+ * Deadline per partition, equal to the server's own limit.
+ */
     private static final Duration DEADLINE = Duration.ofSeconds(60);
 
     @Spec private CommandSpec spec;
 
     @Command(
             name = "digest",
-            description = "Print what the state stores come to, and at which positions.",
+            description = "Print the digests of the state stores and their log positions.",
             footer =
-                    "With --json, a line a partition with its positions: 'cyxcloud replay --to"
-                            + " FILE' folds the log up to them and compares.")
+                    "With --json, prints each partition with its positions. 'cyxcloud replay --to FILE' replays the log up to those positions and compares the digests.")
     int digest(
             @Mixin BrokerOptions broker,
-            @Option(names = "--json", description = "Print each partition, as JSON.") boolean json)
+            @Option(names = "--json", description = "Print each partition's digest as JSON.") boolean json)
             throws InterruptedException {
         CyxConfig config = broker.awaitedCluster("state");
         List<PartitionDigest> digests = new ArrayList<>();
@@ -51,7 +54,7 @@ public final class StateCommand {
                 }
             }
         } catch (MetadataUnavailableException e) {
-            throw new OperatorException("metadata does not answer: " + e.getMessage(), e);
+            throw new OperatorException("metadata is unavailable: " + e.getMessage(), e);
         }
         spec.commandLine()
                 .getOut()

@@ -15,29 +15,31 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** One screen that says whether a cluster is well. */
+/**
+ * Prints a one-screen summary of cluster health.
+ */
 @Command(
         name = "status",
-        description = "Show whether the cluster is well, on one screen.",
+        description = "Show a summary of cluster health.",
         footer = {
-            "Exit status 0: all data has all of its redundancy. 1: all data is there, with less"
-                    + " than that. 2: some cannot be read, or nothing can be written, or the"
-                    + " cluster does not answer.",
-            "What is whole is counted from the acknowledgements in the log."
+            "Exit code: 0 if all data is fully redundant; 1 if all data is readable but some is degraded; 2 if some data is unreadable, writes are impossible, or the cluster is unreachable.",
+            "Redundancy is computed from the shard acknowledgements in the log."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the field
 public final class StatusCommand implements Callable<Integer> {
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(2);
 
-    /** Ten million chunks are counted in it by two metadata instances. */
+    /**
+ * Enough time for two metadata instances to count ten million chunks.
+ */
     private static final Duration COUNTS_MAX = Duration.ofSeconds(60);
 
     private static final String CLEAR = "\033[H\033[2J";
 
-    @Option(names = "--json", description = "One JSON object; with --watch one a line.")
+    @Option(names = "--json", description = "Print one JSON object, or one per line with --watch.")
     private boolean json;
 
-    @Option(names = "--watch", description = "Look again every two seconds, until Ctrl-C.")
+    @Option(names = "--watch", description = "Refresh every two seconds until Ctrl-C.")
     private boolean watch;
 
     @Mixin private BrokerOptions broker = new BrokerOptions();

@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** A cluster's status as one screen of text. Pure. */
+/**
+ * Formats a cluster's status as one screen of text. Pure.
+ */
 final class StatusReport {
     private static final int BAR_WIDTH = 30;
     private static final int NODES_SHOWN_MAX = 10;
@@ -46,8 +48,7 @@ final class StatusReport {
                 "repair",
                 String.format(
                         Locale.ROOT,
-                        "%,d chunks under way; in the last minute %,d shards back, %,d attempts"
-                                + " failed",
+                        "%,d chunks in flight; in the last minute %,d shards rebuilt, %,d attempts failed",
                         status.repairs().size(),
                         status.rebuiltInMinute(),
                         status.failedInMinute()));
@@ -84,7 +85,7 @@ final class StatusReport {
                 "nodes",
                 String.format(
                         Locale.ROOT,
-                        "%d: %s; answering: %s",
+                        "%d: %s; responding: %s",
                         nodes.size(),
                         states.entrySet().stream()
                                 .map(state -> state.getValue() + " " + lower(state.getKey()))
@@ -152,7 +153,7 @@ final class StatusReport {
 
     private static String meaning(ChunkCount level) {
         if (level.settling()) {
-            return "on their way";
+            return "writes in flight";
         }
         return level.lossesSurvived() < 0
                 ? "cannot be read"

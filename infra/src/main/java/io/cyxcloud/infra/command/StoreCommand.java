@@ -22,13 +22,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Looks into the folder of a storage node that does not run. */
-@Command(name = "store", description = "Look into the folder of a storage node that is stopped.")
+/**
+ * Inspects the data directory of a stopped storage node.
+ */
+@Command(name = "store", description = "Inspect the data directory of a stopped storage node.")
 @SuppressWarnings("NullAway.Init") // picocli sets the field
 public final class StoreCommand {
     private static final int PARTS = 3;
 
-    /** What is done with an opened folder. */
+    /**
+ * An operation on an opened data directory.
+ */
     @FunctionalInterface
     private interface Look {
         int into(StoreInspection store, PrintWriter out) throws IOException;
@@ -38,23 +42,23 @@ public final class StoreCommand {
 
     @Command(
             name = "check",
-            description = "Prove that index and segments say the same, and read every shard.",
-            footer = "Exit code: 0 all is well, 1 something is wrong.")
-    int check(@Parameters(paramLabel = "DIR", description = "a node's folder") Path folder)
+            description = "Check that the index matches the segments, and verify every shard.",
+            footer = "Exit code: 0 if the store is intact, 1 otherwise.")
+    int check(@Parameters(paramLabel = "DIR", description = "The node's data directory.") Path folder)
             throws IOException {
         return look(
                 folder,
                 (store, out) -> {
                     long wrong = store.check(out::println, line -> out.println("note: " + line));
-                    out.println(wrong == 0 ? folder + " is sound" : wrong + " things are wrong");
+                    out.println(wrong == 0 ? folder + " is intact" : wrong + " problems found");
                     return wrong == 0 ? 0 : 1;
                 });
     }
 
     @Command(name = "stats", description = "Count segments, shards and bytes.")
     int stats(
-            @Parameters(paramLabel = "DIR", description = "a node's folder") Path folder,
-            @Option(names = "--json", description = "As a JSON object.") boolean json)
+            @Parameters(paramLabel = "DIR", description = "The node's data directory.") Path folder,
+            @Option(names = "--json", description = "Print a JSON object.") boolean json)
             throws IOException {
         return look(
                 folder,
@@ -68,7 +72,7 @@ public final class StoreCommand {
                     out.println("bytes used     " + stats.usedBytes());
                     out.println("bytes live     " + stats.liveBytes());
                     out.println("shards         " + stats.shardCount());
-                    out.println("bytes of them  " + stats.payloadBytes());
+                    out.println("payload bytes  " + stats.payloadBytes());
                     out.println("indexed up to  " + stats.logEnd());
                     return 0;
                 });
@@ -76,13 +80,13 @@ public final class StoreCommand {
 
     @Command(
             name = "dump",
-            description = "Show where a shard lies and whether its bytes are sound.",
-            footer = "Exit code: 0 it is sound, 1 it is not, or not there.")
+            description = "Show a shard's location on disk and verify its bytes.",
+            footer = "Exit code: 0 if the shard is intact, 1 if it is corrupt or missing.")
     int dump(
-            @Parameters(paramLabel = "DIR", description = "a node's folder") Path folder,
-            @Parameters(paramLabel = "SHARD", description = "STREAM/CHUNK/INDEX, as in events")
+            @Parameters(paramLabel = "DIR", description = "The node's data directory.") Path folder,
+            @Parameters(paramLabel = "SHARD", description = "Shard id in the form STREAM/CHUNK/INDEX, as printed in events.")
                     String name,
-            @Option(names = "--to", paramLabel = "FILE", description = "also write its bytes there")
+            @Option(names = "--to", paramLabel = "FILE", description = "Also write the shard's bytes to this file.")
                     @Nullable Path file)
             throws IOException {
         ShardId shard = parse(name);
@@ -93,11 +97,11 @@ public final class StoreCommand {
                             store.dump(shard)
                                     .orElseThrow(() ->
                                             new OperatorException(shard + " is not in " + folder));
-                    out.println("place    " + dump.place());
+                    out.println("location " + dump.place());
                     out.println("bytes    " + dump.sizeBytes());
                     out.println("BLAKE3   " + dump.blake3());
                     out.println("verdict  " + dump.verdict());
-                    boolean sound = dump.verdict().equals("sound");
+                    boolean sound = dump.verdict().equals("intact");
                     if (sound && file != null) {
                         write(store.payload(shard), file);
                     }
@@ -124,9 +128,9 @@ public final class StoreCommand {
                 return new ShardId(chunk, Integer.parseInt(parts[2]));
             }
         } catch (IllegalArgumentException e) {
-            throw new OperatorException("'" + name + "' is no shard: " + e.getMessage(), e);
+            throw new OperatorException("invalid shard id '" + name + "': " + e.getMessage(), e);
         }
-        throw new OperatorException("'" + name + "' is no shard: expected STREAM/CHUNK/INDEX");
+        throw new OperatorException("invalid shard id '" + name + "': expected STREAM/CHUNK/INDEX");
     }
 
     private static void write(ByteBuffer bytes, Path file) throws IOException {

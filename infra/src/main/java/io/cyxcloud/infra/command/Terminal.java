@@ -12,26 +12,29 @@ import java.io.PrintWriter;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** What a person at a terminal sees, and is asked. */
+/**
+ * Terminal interaction for commands: confirmation prompts, progress and results.
+ */
 final class Terminal {
     private Terminal() {}
 
     /**
-     * Asks whether to do something.
-     *
-     * @throws OperatorException when nobody is there who could answer
-     */
+ * Prompts for confirmation and returns whether the user agreed.
+ * @throws OperatorException if there is no terminal
+ */
     static boolean confirms(String question) {
         Console console =
                 console()
                         .orElseThrow(() ->
                                 new OperatorException(
-                                        "nobody is there to confirm it: --yes does without"));
+                                        "cannot prompt for confirmation without a terminal; use --yes"));
         String answer = console.readLine("%s? [y/N] ", question);
         return answer != null && answer.strip().equalsIgnoreCase("y");
     }
 
-    /** Where somebody sits at one. */
+    /**
+ * Returns the console if it is an interactive terminal.
+ */
     private static Optional<Console> console() {
         return Optional.ofNullable(System.console()).filter(Console::isTerminal);
     }
@@ -41,7 +44,9 @@ final class Terminal {
                 spec.commandLine().getErr(), console().isPresent(), fileCount, byteCount);
     }
 
-    /** Copies with progress; what fails is told. */
+    /**
+ * Copies with a progress display and reports each failure.
+ */
     static Outcome copy(
             CommandSpec spec, Transfers transfers, Place source, Place target, MirrorPlan plan) {
         try (Progress progress = progress(spec, plan.copies().size(), plan.copyBytes())) {
@@ -50,7 +55,9 @@ final class Terminal {
         }
     }
 
-    /** Says what a command has done: to a program what {@code done} holds, to people its text. */
+    /**
+ * Prints a command's result: as JSON to stdout, or as text to stderr.
+ */
     static void tell(CommandSpec spec, boolean json, Record done) {
         PrintWriter out = json ? spec.commandLine().getOut() : spec.commandLine().getErr();
         out.println(json ? EventJson.render(done) : done);

@@ -15,14 +15,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The topics of the catalogue on the brokers. */
+/**
+ * Creates and lists the event log's topics on the brokers.
+ */
 @Command(name = "topics", description = "Create or list the topics of the event log.")
 public final class TopicsCommand {
     @Command(
             name = "create",
             description =
-                    "Create the topics that are not there yet, and tell running processes of"
-                            + " earlier versions how this one writes.")
+                    "Create missing topics, and publish this version's schemas for running processes of earlier versions.")
     int create(@Mixin ConfigOptions config) throws InterruptedException {
         CyxConfig.Kafka kafka = config.loader().load().kafka();
         try (BrokerLink broker = new BrokerLink(kafka)) {
@@ -30,7 +31,7 @@ public final class TopicsCommand {
             List<String> created = broker.createTopics();
             created.forEach(name -> System.out.println("created " + name));
             if (created.isEmpty()) {
-                System.out.println("every topic is there");
+                System.out.println("all topics exist");
             }
         }
         tellSchemas(kafka);
@@ -46,10 +47,10 @@ public final class TopicsCommand {
         }
     }
 
-    @Command(name = "list", description = "List the catalogue and what of it is on the brokers.")
+    @Command(name = "list", description = "List the required topics and whether each exists on the brokers.")
     int list(
             @Mixin ConfigOptions config,
-            @Option(names = "--json", description = "A JSON object a line.") boolean json)
+            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws InterruptedException {
         try (BrokerLink broker = new BrokerLink(config.loader().load().kafka())) {
             Map<Topic<?>, Integer> counts = broker.partitionCounts();
@@ -71,10 +72,9 @@ public final class TopicsCommand {
     }
 
     /**
-     * A topic.
-     *
-     * @param partitionCount 0 when it is missing
-     */
+ * One line of {@code topics list}.
+ * @param partitionCount 0 if the topic is missing
+ */
     private record TopicRow(String name, int partitionCount, String about) {
         String text() {
             String there =

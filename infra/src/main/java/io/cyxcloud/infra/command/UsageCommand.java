@@ -36,13 +36,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** What tenants used and nodes did. */
+/**
+ * Reports the monthly usage of tenants and nodes.
+ */
 @Command(
         name = "usage",
-        description = "Show what tenants used and nodes did in a month.",
+        description = "Show the monthly usage of tenants and nodes.",
         synopsisSubcommandLabel = "[COMMAND]",
         footer = {
-            "Shows the days that 'usage close' has closed. A tenant is who owns buckets.",
+            "Includes only the days closed by 'usage close'. A tenant is a user that owns buckets.",
             "Examples:",
             "  cyxcloud usage --month 2026-12",
             "  cyxcloud usage --tenant alice --csv",
@@ -52,32 +54,34 @@ import picocli.CommandLine.Spec;
 public final class UsageCommand implements Callable<Integer> {
     private static final String ROOT = "root";
 
-    /** Whose usage to show. */
+    /**
+ * Options that restrict the report to one account.
+ */
     private static final class Account {
-        @Option(names = "--tenant", paramLabel = "USER", description = "Only this user's, by day.")
+        @Option(names = "--tenant", paramLabel = "USER", description = "Show only this user's usage, by day.")
         private @Nullable String tenant;
 
-        @Option(names = "--node", paramLabel = "NODE", description = "Only this node's, by day.")
+        @Option(names = "--node", paramLabel = "NODE", description = "Show only this node's usage, by day.")
         private @Nullable String node;
     }
 
     @ArgGroup private @Nullable Account account;
 
-    @Option(names = "--csv", description = "Comma-separated: a line a day and account.")
+    @Option(names = "--csv", description = "Print CSV, one line per day and account.")
     private boolean csv;
 
-    @Option(names = "--json", description = "The same, a JSON object a line.")
+    @Option(names = "--json", description = "Print one JSON object per day and account.")
     private boolean json;
 
     @Option(
             names = "--month",
             paramLabel = "YYYY-MM",
-            description = "In UTC. Default: the current one.")
+            description = "Month to show, in UTC. Default: the current month.")
     private @Nullable String month;
 
     @Option(
             names = "--open",
-            description = "With the days that are not closed, up to now: reads the whole log.")
+            description = "Include days that are not yet closed. This reads the whole log.")
     private boolean open;
 
     @Mixin private BrokerOptions broker = new BrokerOptions();
@@ -101,7 +105,7 @@ public final class UsageCommand implements Callable<Integer> {
             spec.commandLine()
                     .getErr()
                     .println(
-                            "no day of " + prefix + " is closed; --open counts those that are not");
+                            "no day of " + prefix + " is closed; use --open to include open days");
         }
         return 0;
     }
@@ -121,7 +125,7 @@ public final class UsageCommand implements Callable<Integer> {
             return (month == null ? YearMonth.now(ZoneOffset.UTC) : YearMonth.parse(month))
                     .toString();
         } catch (DateTimeException e) {
-            throw new OperatorException("'" + month + "' is no month: expected 2026-12", e);
+            throw new OperatorException("invalid month '" + month + "': expected 2026-12", e);
         }
     }
 
@@ -140,7 +144,9 @@ public final class UsageCommand implements Callable<Integer> {
                                 || names.getOrDefault(usage.account(), "").equals(tenant));
     }
 
-    /** By owner id; also of users that are deleted. */
+    /**
+ * Returns user names by owner id, including deleted users.
+ */
     private static Map<String, String> userNames(KafkaAccess kafka) {
         Map<String, String> names = new HashMap<>(Map.of(RootCredentials.OWNER_ID, ROOT));
         EventTail<IdentityEvent> tail =
@@ -159,16 +165,16 @@ public final class UsageCommand implements Callable<Integer> {
 
     @Command(
             name = "close",
-            description = "Make the statements of the days that are over.",
+            description = "Create the usage statements for all completed days.",
             footer = {
-                "To be run once a day, an hour after midnight UTC or later. Reads the whole log.",
-                "A day's requests are in the log for three days: later they are not counted."
+                "Run it once a day, at 01:00 UTC or later. It reads the whole log.",
+                "Requests stay in the log for three days. They are not counted if their day is closed later than that."
             })
     int close(@Mixin BrokerOptions broker) throws InterruptedException, IOException {
         Statements statements = new Statements(BrokerLink.access(broker.awaited("usage")));
         long nowMs = System.currentTimeMillis();
         if (statements.due(nowMs).isEmpty()) {
-            print("every day that is over is closed\n");
+            print("all completed days are already closed\n");
             return 0;
         }
         statements.closeDue(
@@ -180,10 +186,10 @@ public final class UsageCommand implements Callable<Integer> {
 
     @Command(
             name = "verify",
-            description = "Make a day's statement again, of what the log had then, and compare.",
-            footer = "Exit code: 0 it is the same, 1 it is not.")
+            description = "Recompute a day's statement from the log and compare it with the stored one.",
+            footer = "Exit code: 0 if the statements match, 1 otherwise.")
     int verify(
-            @Parameters(paramLabel = "DAY", description = "Such as 2026-12-21.") String text,
+            @Parameters(paramLabel = "DAY", description = "Day to verify, such as 2026-12-21.") String text,
             @Mixin BrokerOptions broker)
             throws InterruptedException, IOException {
         Day day = day(text);
@@ -197,12 +203,14 @@ public final class UsageCommand implements Callable<Integer> {
         return agreement == Agreement.NONE ? 1 : 0;
     }
 
-    /** A day as operators write it. */
+    /**
+ * Parses a day given on the command line.
+ */
     static Day day(String text) {
         try {
             return new Day(text);
         } catch (DateTimeException e) {
-            throw new OperatorException("'" + text + "' is no day: expected 2026-12-21", e);
+            throw new OperatorException("invalid day '" + text + "': expected 2026-12-21", e);
         }
     }
 

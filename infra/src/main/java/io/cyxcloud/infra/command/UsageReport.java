@@ -14,11 +14,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** Statements for people and for programs. Pure. */
+/**
+ * Formats usage statements as text, CSV or JSON. Pure.
+ */
 final class UsageReport {
     private static final BigDecimal GIB = BigDecimal.valueOf(1L << 30);
 
-    /** A line of a day's statement. */
+    /**
+ * One account's usage on one day.
+ */
     record Line(
             Day day,
             AccountKind kind,
@@ -48,7 +52,9 @@ final class UsageReport {
         }
     }
 
-    /** Several days may have more byte-hours than a long has room for. */
+    /**
+ * A total over several days. Byte-hours can overflow a long.
+ */
     private record Sum(BigDecimal byteHours, long requestCount, long egressBytes) {
         private static Sum of(Line line) {
             return new Sum(BigDecimal.valueOf(line.byteHours), line.requestCount, line.egressBytes);
@@ -96,10 +102,9 @@ final class UsageReport {
     }
 
     /**
-     * A line an account, with what its days come to.
-     *
-     * @param names of users, by owner id
-     */
+ * Returns a table with one total per account.
+ * @param names user names by owner id
+ */
     static String byAccount(List<Line> lines, Map<String, String> names) {
         Map<AccountKind, Map<String, Sum>> sums = new TreeMap<>();
         for (Line line : lines) {
@@ -115,7 +120,9 @@ final class UsageReport {
         return out.toString();
     }
 
-    /** A line a day, and what they come to. */
+    /**
+ * Returns a table with one line per day and a total.
+ */
     static String byDay(List<Line> lines) {
         StringBuilder out = new StringBuilder(header("day"));
         Sum total = new Sum(BigDecimal.ZERO, 0, 0);

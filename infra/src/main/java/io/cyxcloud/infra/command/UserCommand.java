@@ -20,7 +20,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Users of the S3 API. */
+/**
+ * Manages the users of the S3 API.
+ */
 @Command(
         name = "user",
         description = "Manage users, their access keys, policies and groups.",
@@ -32,17 +34,17 @@ public final class UserCommand {
     @Command(
             name = "create",
             description = "Create a user.",
-            footer = "It can do nothing yet: 'cyxcloud user key create NAME' gives it a key.")
+            footer = "A new user has no access key. Create one with 'cyxcloud user key create NAME'.")
     int create(
             @Mixin UserOptions users,
             @Parameters(
                             paramLabel = "NAME",
-                            description = "1 to 64 letters, digits or any of +=,.@_-")
+                            description = "User name: 1 to 64 letters, digits or any of +=,.@_-")
                     String name,
             @Option(
                             names = "--display-name",
                             paramLabel = "TEXT",
-                            description = "Name in answers of S3. Default: NAME.")
+                            description = "Display name in S3 responses. Default: NAME.")
                     @Nullable String displayName)
             throws InterruptedException, IOException {
         var _ =
@@ -62,7 +64,7 @@ public final class UserCommand {
     @Command(name = "list", description = "List the users.")
     int list(
             @Mixin UserOptions options,
-            @Option(names = "--json", description = "A JSON object a line.") boolean json)
+            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws InterruptedException, IOException {
         List<UserRow> users = options.inRegistry(UserRegistry::users);
         PrintWriter out = spec.commandLine().getOut();
@@ -74,10 +76,10 @@ public final class UserCommand {
     @Command(
             name = "delete",
             description = "Delete a user that has no access keys, policies or groups.",
-            footer = "Buckets that it owns stay: the root key can use and delete them.")
+            footer = "The user's buckets are kept. The root key can access and delete them.")
     int delete(
             @Mixin UserOptions users,
-            @Parameters(paramLabel = "NAME", description = "The user.") String name)
+            @Parameters(paramLabel = "NAME", description = "User name.") String name)
             throws InterruptedException, IOException {
         UserRow user =
                 users.done(
@@ -88,17 +90,17 @@ public final class UserCommand {
 
     @Command(
             name = "quota",
-            description = "Limit what all buckets of a user hold together, or show it.",
-            footer = "Gateways know within seconds. What is there stays there.")
+            description = "Show or set the quota for all of a user's buckets combined.",
+            footer = "Gateways apply the change within seconds. Existing data is not affected.")
     int quota(
             @Mixin UserOptions users,
-            @Parameters(paramLabel = "NAME", description = "The user.") String name,
+            @Parameters(paramLabel = "NAME", description = "User name.") String name,
             @Mixin QuotaOptions options,
             @Option(
                             names = "--buckets",
                             paramLabel = "N",
                             description =
-                                    "Buckets that the user may own; 0 for the default, gateway.bucketsPerUserMax.")
+                                    "Maximum number of buckets. 0 selects the default, gateway.bucketsPerUserMax.")
                     @Nullable Long buckets)
             throws InterruptedException, IOException {
         if (buckets != null && buckets < 0) {

@@ -18,22 +18,26 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Groups of users, which have policies in common. */
-@Command(name = "group", description = "Manage groups of users, which have policies in common.")
+/**
+ * Manages groups of users that share policies.
+ */
+@Command(name = "group", description = "Manage groups of users that share policies.")
 @SuppressWarnings("NullAway.Init") // picocli sets the field
 public final class UserGroupCommand {
     @Spec private CommandSpec spec;
 
-    /** Which group. */
+    /**
+ * The group name argument.
+ */
     static final class GroupParameter {
-        @Parameters(index = "0", paramLabel = "GROUP", description = "The group.")
+        @Parameters(index = "0", paramLabel = "GROUP", description = "Group name.")
         private String name = "";
     }
 
     @Command(
             name = "create",
             description = "Create a group.",
-            footer = "'cyxcloud user policy set --group GROUP ...' says what its members may do.")
+            footer = "Grant permissions to its members with 'cyxcloud user policy set --group GROUP ...'.")
     int create(@Mixin UserOptions users, @Mixin GroupParameter group)
             throws InterruptedException, IOException {
         users.change(
@@ -47,7 +51,7 @@ public final class UserGroupCommand {
         return print("created group %s%n".formatted(group.name));
     }
 
-    @Command(name = "delete", description = "Delete a group without members and policies.")
+    @Command(name = "delete", description = "Delete a group that has no members or policies.")
     int delete(@Mixin UserOptions users, @Mixin GroupParameter group)
             throws InterruptedException, IOException {
         users.change(
@@ -61,7 +65,7 @@ public final class UserGroupCommand {
     @Command(name = "list", description = "List the groups and their members.")
     int list(
             @Mixin UserOptions users,
-            @Option(names = "--json", description = "A JSON object a line.") boolean json)
+            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws InterruptedException, IOException {
         List<GroupRow> groups =
                 users.inRegistry(registry ->
@@ -75,7 +79,7 @@ public final class UserGroupCommand {
     int add(
             @Mixin UserOptions users,
             @Mixin GroupParameter group,
-            @Parameters(index = "1", paramLabel = "NAME", description = "The user.") String name)
+            @Parameters(index = "1", paramLabel = "NAME", description = "User name.") String name)
             throws InterruptedException, IOException {
         return change(users, group, name, true);
     }
@@ -84,7 +88,7 @@ public final class UserGroupCommand {
     int remove(
             @Mixin UserOptions users,
             @Mixin GroupParameter group,
-            @Parameters(index = "1", paramLabel = "NAME", description = "The user.") String name)
+            @Parameters(index = "1", paramLabel = "NAME", description = "User name.") String name)
             throws InterruptedException, IOException {
         return change(users, group, name, false);
     }
@@ -99,8 +103,7 @@ public final class UserGroupCommand {
                         member,
                         System.currentTimeMillis()));
         return print(
-                "%s is %s group %s; gateways know within seconds%n"
-                        .formatted(name, member ? "in" : "no longer in", group.name));
+                "%s is %s group %s; takes effect within seconds%n".formatted(name, member ? "in" : "no longer in", group.name));
     }
 
     private int print(String text) {

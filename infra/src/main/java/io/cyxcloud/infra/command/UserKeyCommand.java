@@ -21,7 +21,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Access keys of users. */
+/**
+ * Manages the access keys of users.
+ */
 @Command(name = "key", description = "Manage access keys of users.")
 @SuppressWarnings("NullAway.Init") // picocli sets the field
 public final class UserKeyCommand {
@@ -29,11 +31,11 @@ public final class UserKeyCommand {
 
     @Command(
             name = "create",
-            description = "Give a user an access key, and show its secret, this once.")
+            description = "Create an access key for a user. The secret is shown only once.")
     int create(
             @Mixin UserOptions users,
-            @Parameters(paramLabel = "NAME", description = "The user.") String name,
-            @Option(names = "--json", description = "As one JSON object.") boolean json)
+            @Parameters(paramLabel = "NAME", description = "User name.") String name,
+            @Option(names = "--json", description = "Print a JSON object.") boolean json)
             throws InterruptedException, IOException {
         AccessKeyPair pair = AccessKeyPair.draw();
         var _ =
@@ -49,7 +51,7 @@ public final class UserKeyCommand {
         print(json ? UserReport.shownAsJson(pair) : UserReport.shown(pair));
         if (!json) {
             PrintWriter err = spec.commandLine().getErr();
-            err.println("The secret is shown this once.");
+            err.println("The secret is shown only once.");
             err.flush();
         }
         return 0;
@@ -58,8 +60,8 @@ public final class UserKeyCommand {
     @Command(name = "list", description = "List a user's access keys.")
     int list(
             @Mixin UserOptions users,
-            @Parameters(paramLabel = "NAME", description = "The user.") String name,
-            @Option(names = "--json", description = "A JSON object a line.") boolean json)
+            @Parameters(paramLabel = "NAME", description = "User name.") String name,
+            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws InterruptedException, IOException {
         UserRow user =
                 users.inRegistry(UserRegistry::users).stream()
@@ -70,19 +72,19 @@ public final class UserKeyCommand {
         return 0;
     }
 
-    @Command(name = "disable", description = "Refuse requests signed with a key, until enabled.")
+    @Command(name = "disable", description = "Disable an access key. Requests signed with it are rejected.")
     int disable(@Mixin UserOptions users, @Mixin KeyParameter key)
             throws InterruptedException, IOException {
         return change(users, key, "disabled", status(key, AccessKeyStatus.INACTIVE));
     }
 
-    @Command(name = "enable", description = "Take requests signed with a key again.")
+    @Command(name = "enable", description = "Enable a disabled access key.")
     int enable(@Mixin UserOptions users, @Mixin KeyParameter key)
             throws InterruptedException, IOException {
         return change(users, key, "enabled", status(key, AccessKeyStatus.ACTIVE));
     }
 
-    @Command(name = "delete", description = "Delete an access key, for good.")
+    @Command(name = "delete", description = "Permanently delete an access key.")
     int delete(@Mixin UserOptions users, @Mixin KeyParameter key)
             throws InterruptedException, IOException {
         return change(
@@ -93,9 +95,11 @@ public final class UserKeyCommand {
                         UserOptions.commandId(), key.accessKey, System.currentTimeMillis()));
     }
 
-    /** Which key. */
+    /**
+ * The access key argument.
+ */
     static final class KeyParameter {
-        @Parameters(paramLabel = "KEY", description = "The access key.")
+        @Parameters(paramLabel = "KEY", description = "Access key id.")
         private String accessKey = "";
     }
 
@@ -104,8 +108,7 @@ public final class UserKeyCommand {
             throws InterruptedException, IOException {
         UserRow user = users.done(command);
         print(
-                "%s %s of %s; gateways know within seconds%n"
-                        .formatted(done, key.accessKey, user.name()));
+                "%s %s of %s; takes effect within seconds%n".formatted(done, key.accessKey, user.name()));
         return 0;
     }
 

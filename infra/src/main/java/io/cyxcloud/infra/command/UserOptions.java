@@ -13,9 +13,13 @@ import java.io.IOException;
 import java.util.UUID;
 import picocli.CommandLine.Mixin;
 
-/** How commands about users reach the cluster, and what they make of its answers. */
+/**
+ * Options and shared logic for user commands: connects to metadata and turns rejections into errors.
+ */
 final class UserOptions {
-    /** What is done with the users. */
+    /**
+ * An operation on the user registry.
+ */
     interface Work<T> {
         T in(UserRegistry registry) throws IOException;
     }
@@ -27,15 +31,15 @@ final class UserOptions {
             return work.in(registry);
         } catch (MetadataUnavailableException e) {
             throw new OperatorException(
-                    "metadata does not answer ("
-                            + e.getMessage()
-                            + "); 'cyxcloud user list' and 'cyxcloud user key list' show later"
-                            + " whether it was done",
+                    "metadata is unavailable (" + e.getMessage() + "); run 'cyxcloud user list' or 'cyxcloud user key list' later to check whether the change was applied",
                     e);
         }
     }
 
-    /** The user after the command, or one line that says why not. */
+    /**
+ * Executes a command and returns the updated user.
+ * @throws OperatorException if the command is rejected
+ */
     UserRow done(IdentityCommand.OfUser command) throws InterruptedException, IOException {
         return inRegistry(registry -> done(registry, command));
     }
@@ -45,11 +49,14 @@ final class UserOptions {
             case IdentityDone done -> done.user();
             case IdentityRejected rejected ->
                     throw new OperatorException(UserReport.explain(rejected));
-            case EntityDone other -> throw new IllegalStateException(other + " to " + command);
+            case EntityDone other -> throw new IllegalStateException("unexpected outcome " + other + " for " + command);
         };
     }
 
-    /** Changes policies or groups, or says in one line why not. */
+    /**
+ * Executes a command that changes a policy or group.
+ * @throws OperatorException if the command is rejected
+ */
     void change(IdentityCommand.OfEntity command) throws InterruptedException, IOException {
         if (inRegistry(registry -> registry.execute(command)) instanceof IdentityRejected no) {
             throw new OperatorException(UserReport.explain(no));

@@ -20,20 +20,24 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Policies of users and groups. */
+/**
+ * Manages the inline policies of users and groups.
+ */
 @Command(
         name = "policy",
-        description = "Manage what users and groups may do besides using their own buckets.")
+        description = "Manage policies that grant access beyond a user's own buckets.")
 @SuppressWarnings("NullAway.Init") // picocli sets the field
 public final class UserPolicyCommand {
     @Spec private CommandSpec spec;
 
-    /** Whose policy. */
+    /**
+ * Arguments that select a user or a group.
+ */
     static final class Holder {
-        @Parameters(index = "0", paramLabel = "NAME", description = "The user, or the group.")
+        @Parameters(index = "0", paramLabel = "NAME", description = "User name, or group name with --group.")
         private String name = "";
 
-        @Option(names = "--group", description = "NAME is a group.")
+        @Option(names = "--group", description = "Treat NAME as a group.")
         private boolean group;
 
         Entity entity() {
@@ -41,23 +45,23 @@ public final class UserPolicyCommand {
         }
     }
 
-    @Command(name = "set", description = "Give a user or a group a policy, or replace it.")
+    @Command(name = "set", description = "Add or replace a policy of a user or group.")
     int set(
             @Mixin UserOptions users,
             @Mixin Holder holder,
-            @Parameters(index = "1", paramLabel = "POLICY", description = "Name of the policy.")
+            @Parameters(index = "1", paramLabel = "POLICY", description = "Policy name.")
                     String policy,
-            @Parameters(index = "2", paramLabel = "FILE", description = "The policy, AWS's JSON.")
+            @Parameters(index = "2", paramLabel = "FILE", description = "File that contains the policy in AWS IAM JSON format.")
                     Path file)
             throws InterruptedException, IOException {
         return change(users, holder, policy, read(file), "set");
     }
 
-    @Command(name = "delete", description = "Take a policy from a user or a group.")
+    @Command(name = "delete", description = "Delete a policy of a user or group.")
     int delete(
             @Mixin UserOptions users,
             @Mixin Holder holder,
-            @Parameters(index = "1", paramLabel = "POLICY", description = "Name of the policy.")
+            @Parameters(index = "1", paramLabel = "POLICY", description = "Policy name.")
                     String policy)
             throws InterruptedException, IOException {
         return change(users, holder, policy, null, "deleted");
@@ -67,7 +71,7 @@ public final class UserPolicyCommand {
     int list(
             @Mixin UserOptions users,
             @Mixin Holder holder,
-            @Option(names = "--json", description = "A JSON object a line.") boolean json)
+            @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws InterruptedException, IOException {
         List<PolicyRow> policies =
                 users.inRegistry(registry -> registry.entity(holder.entity()))
@@ -87,7 +91,7 @@ public final class UserPolicyCommand {
                         policy,
                         document,
                         System.currentTimeMillis()));
-        print("%s %s of %s; gateways know within seconds%n".formatted(done, policy, holder.name));
+        print("%s %s of %s; takes effect within seconds%n".formatted(done, policy, holder.name));
         return 0;
     }
 

@@ -15,13 +15,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Users, groups, policies and access keys as text, and what to do about a rejection. Pure. */
+/**
+ * Formats users, groups, policies, access keys and rejections as text. Pure.
+ */
 final class UserReport {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private UserReport() {}
 
-    /** A line a user. */
+    /**
+ * Returns a table with one line per user.
+ */
     static String users(List<UserRow> users) {
         StringBuilder out = new StringBuilder();
         out.append(
@@ -41,7 +45,9 @@ final class UserReport {
         return out.toString();
     }
 
-    /** A line an access key. */
+    /**
+ * Returns a table with one line per access key.
+ */
     static String keys(UserRow user) {
         StringBuilder out = new StringBuilder("access key               status    created\n");
         for (AccessKeyRow key : user.keys()) {
@@ -57,13 +63,14 @@ final class UserReport {
     }
 
     /**
-     * A policy of a user or a group.
-     *
-     * @param document null of a managed policy, which has it
-     */
+ * A policy of a user or group.
+ * @param document null for a managed policy, which stores its own document
+ */
     record PolicyRow(String policy, boolean managed, @Nullable String document) {}
 
-    /** Its own policies, then the managed ones. */
+    /**
+ * Returns an entity's inline policies followed by its managed policies.
+ */
     static List<PolicyRow> policies(EntityRow holder) {
         return Stream.concat(
                         holder.inline().stream()
@@ -72,7 +79,9 @@ final class UserReport {
                 .toList();
     }
 
-    /** A line a policy. */
+    /**
+ * Returns one line per policy.
+ */
     static String text(List<PolicyRow> policies) {
         return policies.stream()
                 .map(row ->
@@ -80,14 +89,15 @@ final class UserReport {
                 .collect(Collectors.joining());
     }
 
-    /** A group and who is in it. */
+    /**
+ * A group and its members.
+ */
     record GroupRow(String group, int policyCount, List<String> members) {}
 
     /**
-     * The groups with their members.
-     *
-     * @param users those of whom something is written
-     */
+ * Returns the groups with their members.
+ * @param users the users that have an entity row
+ */
     static List<GroupRow> groups(List<EntityRow> groups, List<EntityRow> users) {
         return groups.stream().map(group -> row(group, users)).toList();
     }
@@ -103,7 +113,9 @@ final class UserReport {
                         .toList());
     }
 
-    /** A line a group. */
+    /**
+ * Returns a table with one line per group.
+ */
     static String table(List<GroupRow> groups) {
         StringBuilder out = new StringBuilder("group                policies  members\n");
         for (GroupRow row : groups) {
@@ -118,7 +130,9 @@ final class UserReport {
         return out.toString();
     }
 
-    /** What clients need, and the only time that it is to be seen. */
+    /**
+ * Formats a key pair for an AWS credentials file. The secret is never shown again.
+ */
     static String shown(AccessKeyPair pair) {
         return """
         aws_access_key_id = %s
@@ -134,20 +148,21 @@ final class UserReport {
         return object + "\n";
     }
 
-    /** One line: what is wrong, and what to do. */
+    /**
+ * Returns one line that describes the rejection and how to resolve it.
+ */
     static String explain(IdentityRejected rejected) {
         return rejected.detail()
                 + switch (rejected.reason()) {
                     case ENTITY_ALREADY_EXISTS ->
-                            ": take another name, or go on with the one there";
+                            ": choose another name, or use the existing one";
                     case NO_SUCH_ENTITY ->
-                            ": 'cyxcloud user list' and 'cyxcloud user group list' show who there"
-                                    + " is";
+                            ": run 'cyxcloud user list' or 'cyxcloud user group list' to see the existing names";
                     case DELETE_CONFLICT ->
                             ": delete them first ('cyxcloud user key list NAME',"
                                     + " 'cyxcloud user policy list NAME', 'cyxcloud user group"
                                     + " list')";
-                    case LIMIT_EXCEEDED -> ", and there may be no more: delete one first";
+                    case LIMIT_EXCEEDED -> ", which is the limit: delete one first";
                     case INVALID_INPUT -> "";
                 };
     }

@@ -17,16 +17,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Holds the log's word against the disks. */
+/**
+ * Audits metadata against the contents of the disks.
+ */
 @Command(
         name = "verify",
-        description = "Compare what the log says with what the disks hold.",
+        description = "Audit metadata against the shards on disk.",
         footer = {
-            "Without --bucket it also compares all that each node holds with all that metadata"
-                    + " knows of it. What is found is looked at again after seconds, and only"
-                    + " what is still so is told. Nothing is changed; what --deep finds corrupt"
-                    + " the node reports, and it is repaired.",
-            "Exit code: 0 no difference; 1 failed, nothing is known; 3 differences."
+            "Without --bucket, also compares each node's full inventory with metadata. Each difference is checked again after a few seconds and reported only if it persists. The command changes nothing, but nodes report the corrupt shards that --deep finds, which triggers repair.",
+            "Exit code: 0 if there are no differences, 1 if the audit failed, 3 if there are differences."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class VerifyCommand implements Callable<Integer> {
@@ -35,15 +34,15 @@ public final class VerifyCommand implements Callable<Integer> {
     @Option(
             names = "--bucket",
             paramLabel = "B",
-            description = "Only what this bucket needs. Default: all buckets and all nodes.")
+            description = "Check only this bucket. Default: all buckets and all nodes.")
     private @Nullable String bucket;
 
     @Option(
             names = "--deep",
-            description = "Have the nodes read and check every byte of what objects need.")
+            description = "Make the nodes read and verify every byte of the referenced shards.")
     private boolean deep;
 
-    @Option(names = "--json", description = "Print a JSON object a line.")
+    @Option(names = "--json", description = "Print one JSON object per line.")
     private boolean json;
 
     @Mixin private BrokerOptions broker = new BrokerOptions();
@@ -64,7 +63,7 @@ public final class VerifyCommand implements Callable<Integer> {
             report.end(result);
             return result.findings().isEmpty() && result.whole() ? 0 : DIFFERENT;
         } catch (MetadataUnavailableException e) {
-            throw new OperatorException("metadata does not answer: " + e.getMessage(), e);
+            throw new OperatorException("metadata is unavailable: " + e.getMessage(), e);
         }
     }
 

@@ -10,17 +10,18 @@ import io.cyxcloud.infra.audit.core.StreamUse;
 import java.io.PrintWriter;
 import java.util.Locale;
 
-/** Prints how far an audit is, what it found, a line each, and a summary. For one thread. */
+/**
+ * Prints an audit's progress, one line per finding, and a summary. Not thread-safe.
+ */
 final class VerifyReport {
     private final PrintWriter out;
     private final PrintWriter err;
     private final boolean json;
 
     /**
-     * Begins.
-     *
-     * @param err where progress goes
-     */
+ * Creates a report.
+ * @param err receives the progress lines
+ */
     VerifyReport(PrintWriter out, PrintWriter err, boolean json) {
         this.out = out;
         this.err = err;
@@ -28,7 +29,7 @@ final class VerifyReport {
     }
 
     void progress(Audit.Result soFar) {
-        err.println(counts(soFar) + ", " + soFar.findings().size() + " to look at again");
+        err.println(counts(soFar) + ", " + soFar.findings().size() + " to recheck");
         err.flush();
     }
 
@@ -42,11 +43,11 @@ final class VerifyReport {
             line.put("inventoried", result.inventoried());
             line.put("bytesRead", result.bytesRead());
             line.put("differences", result.findings().size());
-            line.put("whole", result.whole());
+            line.put("complete", result.whole());
             out.println(line);
         } else {
             String end =
-                    result.whole() ? " differences" : " differences, too many to look any further";
+                    result.whole() ? " differences" : " differences; stopped early because there are too many";
             out.println(counts(result) + ": " + result.findings().size() + end);
         }
         out.flush();
@@ -55,7 +56,7 @@ final class VerifyReport {
     private static String counts(Audit.Result result) {
         return String.format(
                 Locale.ROOT,
-                "%,d streams, %,d chunks, %,d shards; %,d entries of inventories; %,d bytes read",
+                "%,d streams, %,d chunks, %,d shards; %,d inventory entries; %,d bytes read",
                 result.streams(),
                 result.chunks(),
                 result.shards(),

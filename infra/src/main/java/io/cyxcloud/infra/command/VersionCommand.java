@@ -6,12 +6,14 @@ import org.apache.kafka.common.utils.AppInfoParser;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Prints versions. */
+/**
+ * Prints the versions of CyxCloud, Kafka and Java.
+ */
 @Command(name = "version", description = "Print the versions of CyxCloud, Kafka and Java.")
 public final class VersionCommand implements Callable<Integer> {
     private record Versions(String cyxcloud, String kafka, String java) {}
 
-    @Option(names = "--json", description = "As a JSON object.")
+    @Option(names = "--json", description = "Print a JSON object.")
     private boolean json;
 
     @Override

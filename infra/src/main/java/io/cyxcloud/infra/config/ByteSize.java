@@ -11,11 +11,13 @@ public record ByteSize(long bytes) {
 
     public ByteSize {
         if (bytes < 0) {
-            throw new IllegalArgumentException("a size is not negative");
+            throw new IllegalArgumentException("a size must not be negative");
         }
     }
 
-    /** Reads a size: KiB, MiB, GiB, TiB are powers of 1024; KB, MB, GB, TB of 1000. */
+    /**
+ * Parses a size. KiB, MiB, GiB and TiB are powers of 1024; KB, MB, GB and TB are powers of 1000.
+ */
     public static ByteSize parse(String text) {
         Matcher match = TEXT.matcher(text.strip());
         if (!match.matches()) {
@@ -35,7 +37,10 @@ public record ByteSize(long bytes) {
         }
     }
 
-    /** As an int, for sizes of things that fit an array. */
+    /**
+ * Returns the size as an int.
+ * @throws IllegalArgumentException if it is 2 GiB or more
+ */
     public int toInt() {
         if (bytes > Integer.MAX_VALUE) {
             throw new IllegalArgumentException("expected a size below 2GiB");
@@ -43,7 +48,9 @@ public record ByteSize(long bytes) {
         return (int) bytes;
     }
 
-    /** The largest binary unit without a remainder, as {@link #parse} reads it. */
+    /**
+ * Formats the size in the largest binary unit that divides it evenly. {@link #parse} accepts the result.
+ */
     @Override
     public String toString() {
         String[] units = {"", "KiB", "MiB", "GiB", "TiB"};

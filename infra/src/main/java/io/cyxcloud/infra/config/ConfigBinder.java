@@ -14,8 +14,7 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Binds a tree of keys to a record of records: every key must be known, every value of its type; a
- * key that is not set has its {@link Default}. Pure.
+ * Binds a YAML tree to nested records. Every key must be known and every value must have the right type. A key that is not set takes its {@link Default}. Pure.
  */
 final class ConfigBinder {
     private static final int SUGGESTION_EDITS_MAX = 3;
@@ -24,11 +23,10 @@ final class ConfigBinder {
     private final String otherOrigin;
 
     /**
-     * Makes a binder.
-     *
-     * @param origins where a value came from, by path
-     * @param otherOrigin where every other value came from
-     */
+ * Creates a binder.
+ * @param origins the source of each value, by key path, for error messages
+ * @param otherOrigin the source of all other values
+ */
     ConfigBinder(Map<String, String> origins, String otherOrigin) {
         this.origins = Map.copyOf(origins);
         this.otherOrigin = otherOrigin;
@@ -82,7 +80,7 @@ final class ConfigBinder {
             return ConfigValue.parse(part, text);
         } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
             throw refused(
-                    path, "'" + text + "' is refused, expected " + ConfigValue.expected(part));
+                    path, "'" + text + "' is invalid, expected " + ConfigValue.expected(part));
         }
     }
 
@@ -123,7 +121,9 @@ final class ConfigBinder {
                 path + ": " + why + (origin.isEmpty() ? "" : " (" + origin + ")"));
     }
 
-    /** The known name with the fewest edits, unless it takes too many. */
+    /**
+ * Returns the known name with the smallest edit distance, or null if none is close enough.
+ */
     static @Nullable String nearest(String name, List<String> known) {
         String best = null;
         int bestEdits = Math.min(SUGGESTION_EDITS_MAX, name.length() / 2 + 1) + 1;
@@ -137,7 +137,9 @@ final class ConfigBinder {
         return best;
     }
 
-    /** Levenshtein distance, swapped neighbours counting as one. */
+    /**
+ * Returns the Levenshtein distance, counting a transposition of adjacent characters as one edit.
+ */
     private static int edits(String a, String b) {
         int[][] cost = new int[a.length() + 1][b.length() + 1];
         for (int i = 0; i <= a.length(); i++) {

@@ -1,6 +1,8 @@
 package io.cyxcloud.infra.config;
 
-/** A configuration that is refused: the full path of the key, and what was expected. */
+/**
+ * Thrown for an invalid configuration. The message names the full key path and the expected value.
+ */
 public final class ConfigException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

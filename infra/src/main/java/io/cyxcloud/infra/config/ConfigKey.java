@@ -6,29 +6,34 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * One setting.
- *
- * @param path as in the file, such as {@code gateway.port}
- * @param expected what a value looks like
- * @param preset its default, as it would be written
- * @param doc what it means
+ * Describes one configuration key.
+ * @param path the key's path in the file, such as {@code gateway.port}
+ * @param expected a description of the accepted values
+ * @param preset the default value, as it would be written in the file
+ * @param doc the key's documentation
  */
 public record ConfigKey(String path, String expected, String preset, String doc) {
     static final String ENVIRONMENT_PREFIX = "CYXCLOUD_";
 
-    /** Every key of a configuration record, in order of declaration. */
+    /**
+ * Returns all keys of a configuration record, in declaration order.
+ */
     public static List<ConfigKey> of(Class<? extends Record> type) {
         List<ConfigKey> keys = new ArrayList<>();
         collect(type, "", keys);
         return List.copyOf(keys);
     }
 
-    /** Whether a variable of the environment has our prefix. */
+    /**
+ * Returns whether an environment variable name has the CyxCloud prefix.
+ */
     public static boolean isEnvironmentVariable(String name) {
         return name.startsWith(ENVIRONMENT_PREFIX);
     }
 
-    /** The environment variable that sets this key. */
+    /**
+ * Returns the name of the environment variable that sets this key.
+ */
     public String environmentVariable() {
         return ENVIRONMENT_PREFIX
                 + path.replaceAll("([a-z0-9])([A-Z])", "$1_$2")

@@ -17,8 +17,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the configuration: defaults, then the file, then environment variables, then flags; the
- * later wins. Whatever is not understood is refused with a {@link ConfigException}.
+ * Loads the configuration from defaults, a file, environment variables and flags, in increasing order of precedence. Unknown keys and invalid values cause a {@link ConfigException}.
  */
 public final class ConfigLoader {
     private static final ObjectMapper YAML =
@@ -30,7 +29,9 @@ public final class ConfigLoader {
     private ObjectNode tree = YAML.createObjectNode();
     private String fileName = "";
 
-    /** Takes a file's keys. */
+    /**
+ * Reads keys from a YAML file.
+ */
     public ConfigLoader file(Path file) {
         fileName = file.toString();
         try {
@@ -53,7 +54,9 @@ public final class ConfigLoader {
         return this;
     }
 
-    /** Takes the variables that start with CYXCLOUD_ and name a key of a section. */
+    /**
+ * Reads keys from the variables that start with CYXCLOUD_ followed by a section name.
+ */
     public ConfigLoader environment(Map<String, String> environment) {
         Map<String, String> paths = new HashMap<>();
         keys.forEach(key -> paths.put(key.environmentVariable(), key.path()));
@@ -69,7 +72,9 @@ public final class ConfigLoader {
         return this;
     }
 
-    /** Takes {@code key=value} pairs of the command line. */
+    /**
+ * Reads {@code key=value} pairs from the command line.
+ */
     public ConfigLoader flags(List<String> assignments) {
         for (String assignment : assignments) {
             int at = assignment.indexOf('=');
@@ -81,13 +86,17 @@ public final class ConfigLoader {
         return this;
     }
 
-    /** Sets one key, as a flag of its own does. */
+    /**
+ * Sets one key. The origin appears in error messages.
+ */
     public ConfigLoader set(String path, String value, String origin) {
         put(path, value, origin);
         return this;
     }
 
-    /** Sets one key unless something else did. */
+    /**
+ * Sets one key unless it is already set.
+ */
     public ConfigLoader preset(String path, String value) {
         if (tree.at("/" + path.replace('.', '/')).isMissingNode()) {
             put(path, value, "preset");
@@ -95,7 +104,9 @@ public final class ConfigLoader {
         return this;
     }
 
-    /** A loader that starts with what this one has. */
+    /**
+ * Returns an independent copy of this loader.
+ */
     public ConfigLoader copy() {
         ConfigLoader copy = new ConfigLoader();
         copy.tree = tree.deepCopy();
@@ -104,7 +115,9 @@ public final class ConfigLoader {
         return copy;
     }
 
-    /** What is set, as the text of a file. */
+    /**
+ * Returns the keys that are set, as YAML.
+ */
     public String toYaml() {
         try {
             return YAML.writeValueAsString(tree);

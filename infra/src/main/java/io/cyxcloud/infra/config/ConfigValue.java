@@ -12,7 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Reads single values: text to the type of a record component. Pure. */
+/**
+ * Parses configuration values into the types of their record components. Pure.
+ */
 public final class ConfigValue {
     private static final Pattern DURATION = Pattern.compile("(\\d{1,12})\\s*(ms|s|m|h|d)");
 
@@ -38,7 +40,10 @@ public final class ConfigValue {
         return doc.value();
     }
 
-    /** Reads a value, or throws IllegalArgumentException. */
+    /**
+ * Parses a value.
+ * @throws IllegalArgumentException if it is malformed or out of range
+ */
     static Object parse(RecordComponent part, String text) {
         Class<?> type = part.getType();
         if (type == List.class) {
@@ -84,19 +89,21 @@ public final class ConfigValue {
         } else if (type.isEnum()) {
             return constant(type, text);
         }
-        throw new IllegalStateException("no reader for " + type);
+        throw new IllegalStateException("no parser for " + type);
     }
 
-    /** What a value of the component looks like, for messages and documentation. */
+    /**
+ * Describes the values that a component accepts, for error messages and documentation.
+ */
     static String expected(RecordComponent part) {
         Range range = part.getAnnotation(Range.class);
         Class<?> type = part.getType();
         if (range != null) {
-            return "a whole number, " + range.min() + ".." + range.max();
+            return "an integer, " + range.min() + ".." + range.max();
         } else if (type == List.class) {
             return "a list";
         } else if (type == Map.class) {
-            return "keys and values";
+            return "key=value pairs";
         } else if (type == boolean.class) {
             return "true or false";
         } else if (type == Path.class) {
@@ -108,7 +115,7 @@ public final class ConfigValue {
         } else if (type.isEnum()) {
             return "one of " + constants(type);
         }
-        return type == String.class ? "text" : "a whole number";
+        return type == String.class ? "text" : "an integer";
     }
 
     private static Class<?> elementType(RecordComponent part) {
@@ -124,10 +131,9 @@ public final class ConfigValue {
     }
 
     /**
-     * Reads a time such as {@code 30m}: a number and ms, s, m, h or d.
-     *
-     * @throws IllegalArgumentException for any other text
-     */
+ * Parses a duration such as {@code 30m}: a number followed by ms, s, m, h or d.
+ * @throws IllegalArgumentException for any other text
+ */
     public static Duration duration(String text) {
         Matcher match = DURATION.matcher(text);
         if (!match.matches()) {

@@ -7,43 +7,44 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Everything that can be configured, as it stands in the file. Each role reads the sections it
- * needs and translates them to its module's own configuration.
+ * The complete configuration, with the same structure as the YAML file. Each role reads the sections that it needs and translates them into its module's own configuration.
  */
 public record CyxConfig(
-        @Doc("the log that every role reads and writes") Kafka kafka,
-        @Doc("the log's Avro schemas; every process has its own, no registry is needed")
+        @Doc("connection to Kafka, which holds the event log; used by every role") Kafka kafka,
+        @Doc("Avro schemas of the event log; they are built in, so a registry is optional")
                 Schema schema,
-        @Doc("the Kafka broker that `cyxcloud broker` runs") Broker broker,
-        @Doc("what nodes and metadata have to agree on") Cluster cluster,
-        @Doc("a storage node") Node node,
-        @Doc("where nodes are reached that take no connections, see node.relays") Relay relay,
-        @Doc("metadata: the folds of the log and their query server") Placement placement,
-        @Doc("rebuilding lost and corrupt shards") Repair repair,
-        @Doc("the S3 API") Gateway gateway,
-        @Doc("the web console") Console console,
-        @Doc("the log as tables, for queries") Projection projection,
-        @Doc("whom buckets can tell of their objects") Notifications notifications,
-        @Doc("the data path of gateways and repair agents") Ingest ingest,
-        @Doc("how this process reaches storage nodes") Net net,
-        @Doc("this process's certificate") Tls tls,
-        @Doc("what every process but the broker tells of itself, in plain HTTP") Metrics metrics,
-        @Doc("where the time of single requests goes, for OpenTelemetry") Traces traces,
-        @Doc("the cluster of `cyxcloud dev`") Dev dev) {
+        @Doc("the embedded Kafka broker that `cyxcloud broker` runs") Broker broker,
+        @Doc("settings that must be the same in all processes") Cluster cluster,
+        @Doc("storage node") Node node,
+        @Doc("relay for nodes that cannot accept inbound connections; see node.relays") Relay relay,
+        @Doc("metadata instance: the log folds and their query server") Placement placement,
+        @Doc("repair of lost and corrupt shards, and rebalancing") Repair repair,
+        @Doc("S3 gateway") Gateway gateway,
+        @Doc("web console") Console console,
+        @Doc("projection of the event log into PostgreSQL tables") Projection projection,
+        @Doc("targets for S3 event notifications") Notifications notifications,
+        @Doc("data path of gateways and repair agents") Ingest ingest,
+        @Doc("connections from this process to storage nodes") Net net,
+        @Doc("this process's identity for mutual TLS") Tls tls,
+        @Doc("metrics and health endpoints (plain HTTP) of every process except the broker") Metrics metrics,
+        @Doc("OpenTelemetry request tracing") Traces traces,
+        @Doc("development cluster that `cyxcloud dev` runs") Dev dev) {
 
-    /** How to reach the log. */
+    /**
+ * Connection and topic settings for Kafka.
+ */
     public record Kafka(
-            @Doc("brokers, host:port, comma-separated") @Default("127.0.0.1:9092")
+            @Doc("comma-separated host:port list of brokers") @Default("127.0.0.1:9092")
                     String bootstrapServers,
-            @Doc("replicas of each topic that `topics create` makes; dev uses 1")
+            @Doc("replication factor of the topics that `topics create` creates; dev uses one replica per broker, up to 3")
                     @Default("3")
                     @Range(min = 1, max = 9)
                     int replicationFactor,
-            @Doc("partitions of the topics keyed by object; fixed once the topics exist")
+            @Doc("number of partitions of the topics keyed by object; cannot be changed once the topics exist")
                     @Default("4")
                     @Range(min = 1, max = 1024)
                     int objectPartitions,
-            @Doc("partitions of the topics keyed by stream; fixed once the topics exist")
+            @Doc("number of partitions of the topics keyed by stream; cannot be changed once the topics exist")
                     @Default("4")
                     @Range(min = 1, max = 1024)
                     int chunkPartitions,
@@ -54,139 +55,142 @@ public record CyxConfig(
                                     + " 0: a 32nd of the disk, between 32MiB and 512MiB")
                     @Default("0")
                     ByteSize diskFreeMin,
-            @Doc("further Kafka client properties, such as security.protocol") @Default("")
+            @Doc("additional Kafka client properties, such as security.protocol") @Default("")
                     Map<String, String> properties) {}
 
-    /** The log's schemas. */
-    public record Schema(@Doc("for others that read the log") Registry registry) {}
+    /**
+ * Settings for the event log's schemas.
+ */
+    public record Schema(@Doc("schema registry for external consumers of the log") Registry registry) {}
 
-    /** A schema registry. */
+    /**
+ * An optional external schema registry.
+ */
     public record Registry(
-            @Doc("Apicurio Registry that is given the schemas, http://HOST:PORT; empty: none")
+            @Doc("Apicurio Registry to publish the schemas to, as http://HOST:PORT; empty: none")
                     @Default("")
                     String url) {}
 
-    /** The broker of one's own: KRaft, broker and controller in one. */
+    /**
+ * The embedded Kafka broker, which runs in KRaft combined mode (broker and controller).
+ */
     public record Broker(
-            @Doc("address it listens on and tells clients") @Default("127.0.0.1") String host,
-            @Doc("port for clients; 0 in dev: a free one, chosen once")
+            @Doc("address to listen on and advertise to clients") @Default("127.0.0.1") String host,
+            @Doc("client port; 0 in dev: choose a free port on first start")
                     @Default("9092")
                     @Range(min = 0, max = 65_535)
                     int port,
-            @Doc("port of the KRaft controller; 0 in dev: a free one, chosen once")
+            @Doc("KRaft controller port; 0 in dev: choose a free port on first start")
                     @Default("9093")
                     @Range(min = 0, max = 65_535)
                     int controllerPort,
-            @Doc("number among the brokers of the cluster")
+            @Doc("broker id, unique in the cluster")
                     @Default("1")
                     @Range(min = 1, max = 1000)
                     int id,
-            @Doc("id@host:controllerPort of every broker, comma-separated; when empty: it is alone")
+            @Doc("comma-separated id@host:controllerPort list of all brokers; empty: single broker")
                     @Default("")
                     List<String> voters,
-            @Doc("the cluster's id, 22 characters, one for all brokers; alone, it makes its own")
+            @Doc("Kafka cluster id (22 characters), the same for all brokers; a single broker generates its own")
                     @Default("")
                     String clusterId,
-            @Doc("rack it stands in; replicas go to different ones") @Default("") String rack,
-            @Doc("folder of the log; formatted on first start") @Default("data/broker")
+            @Doc("rack of this broker; replicas are spread across racks") @Default("") String rack,
+            @Doc("log directory; formatted on first start") @Default("data/broker")
                     Path dataDir,
-            @Doc("size of a segment of a topic's log") @Default("64MiB") ByteSize segmentSize) {}
+            @Doc("size of a Kafka log segment") @Default("64MiB") ByteSize segmentSize) {}
 
-    /** The same in all processes. */
+    /**
+ * Settings that must be the same in all processes.
+ */
     public record Cluster(
             @Doc(
-                            "normal: a node that fails is known to have within 10 s, a pause of 3 s"
-                                    + " is no failure; fast: within 3 s, a pause of 1 s is none")
+                            "failure detection profile. normal: detects a failed node within 10 s and tolerates 3 s pauses; fast: within 3 s, tolerates 1 s pauses")
                     @Default("normal")
                     Detection detection,
             @Doc(
-                            "name=datacenters of each region, as in eu-west-1=dc1+dc2: a bucket's"
-                                    + " LocationConstraint names one, and its objects stay there."
-                                    + " gateway.region is one, too, with all datacenters unless"
-                                    + " some are named here")
+                            "regions as name=datacenters, such as eu-west-1=dc1+dc2. A bucket's LocationConstraint selects a region, and its objects stay there. gateway.region is also a region, and spans all datacenters unless it is listed here")
                     @Default("")
                     Map<String, String> regions) {}
 
-    /** One storage node. */
+    /**
+ * Settings of a storage node.
+ */
     public record Node(
-            @Doc("name, unique in the cluster, also in its certificate") @Default("node-1")
+            @Doc("node id, unique in the cluster; must match the name in the node's certificate") @Default("node-1")
                     String id,
-            @Doc("datacenter it stands in") @Default("dc1") String datacenter,
-            @Doc("rack it stands in") @Default("r1") String rack,
-            @Doc("address it listens on and tells the cluster") @Default("127.0.0.1") String host,
+            @Doc("datacenter of this node") @Default("dc1") String datacenter,
+            @Doc("rack of this node") @Default("r1") String rack,
+            @Doc("address to listen on and advertise to the cluster") @Default("127.0.0.1") String host,
             @Doc("port of the shard protocol") @Default("7101") @Range(min = 1, max = 65_535)
                     int port,
             @Doc(
-                            "relays, host:port, comma-separated, for a node that others cannot"
-                                    + " connect to, as behind NAT: it is reached at the first that"
-                                    + " takes it, and does not listen; empty: at host and port")
+                            "comma-separated host:port list of relays, for a node that cannot accept inbound connections (such as behind NAT). The node registers with the first relay that accepts it and does not listen itself; empty: listen on host and port")
                     @Default("")
                     List<String> relays,
-            @Doc("folder of its shards") @Default("data/node-1") Path dataDir,
-            @Doc("folders of its shards, one a disk; when empty: dataDir") @Default("")
+            @Doc("data directory for shards") @Default("data/node-1") Path dataDir,
+            @Doc("data directories for shards, one per disk; empty: use dataDir") @Default("")
                     List<String> dataDirs,
-            @Doc("bytes it may store, in equal parts on its disks; 0: what they have") @Default("0")
+            @Doc("maximum bytes to store, divided equally among the disks; 0: the size of the disks") @Default("0")
                     ByteSize capacity,
             @Doc("new shards are rejected while the file system has less free space")
                     @Default("64MiB")
                     ByteSize diskFreeMin,
-            @Doc("every shard is read and verified once in this time") @Default("7d")
+            @Doc("scrub period: every shard is read and verified once per period") @Default("7d")
                     Duration scrubPeriod,
-            @Doc("what is on the disks is compared with what metadata knows this often")
+            @Doc("interval at which the shards on disk are reconciled with metadata")
                     @Default("1d")
                     Duration reconcileEvery,
             @Doc(
-                            "bytes that it gives, beside its capacity, to a copy of the event log"
-                                    + " for `cyxcloud salvage`; 0: it keeps none. Three nodes are"
-                                    + " enough")
+                            "space for a copy of the event log that `cyxcloud salvage` can use, in addition to capacity; 0: no copy. Copies on three nodes are enough")
                     @Default("0")
                     ByteSize logCopyMax,
-            @Doc("how far the copy may be behind the log") @Default("10s") Duration logCopyEvery) {}
+            @Doc("maximum lag of the log copy") @Default("10s") Duration logCopyEvery) {}
 
-    /** A relay. */
+    /**
+ * Settings of a relay.
+ */
     public record Relay(
-            @Doc("address it listens on") @Default("127.0.0.1") String host,
-            @Doc("port for nodes and for those who want to reach them, TCP")
+            @Doc("address to listen on") @Default("127.0.0.1") String host,
+            @Doc("TCP port for nodes and their clients")
                     @Default("7201")
                     @Range(min = 1, max = 65_535)
                     int port,
             @Doc(
-                            "connections to nodes at once, to one node an eighth of them; while an"
-                                    + " end does not read, each takes up to 256 KiB of memory")
+                            "maximum concurrent connections to nodes; one node may use an eighth of them. Each buffers up to 256 KiB while one end is not reading")
                     @Default("2048")
                     @Range(min = 1, max = 100_000)
                     int connectionsMax) {}
 
-    /** Metadata. */
+    /**
+ * Settings of a metadata instance.
+ */
     public record Placement(
             @Doc("address of the query server") @Default("127.0.0.1") String host,
-            @Doc("port of the query server; 0 in dev: a free one, chosen once")
+            @Doc("port of the query server; 0 in dev: choose a free port on first start")
                     @Default("7001")
                     @Range(min = 0, max = 65_535)
                     int port,
-            @Doc("folder of the state stores; the log rebuilds them") @Default("data/placement")
+            @Doc("directory of the state stores, which can be rebuilt from the log") @Default("data/placement")
                     Path dataDir,
-            @Doc("instances that follow each partition, ready to take it over; 0 to 2")
+            @Doc("standby replicas per partition, which take over on failure; 0 to 2")
                     @Default("1")
                     @Range(min = 0, max = 2)
                     int standbys,
-            @Doc("threads that fold; best one for each object and chunk partition that it owns")
+            @Doc("Kafka Streams threads; ideally one per object and chunk partition that this instance owns")
                     @Default("8")
                     @Range(min = 1, max = 32)
                     int threads,
             @Doc(
-                            "memory for rows, beside the heap; 48MiB or more. 0: a 32nd of what machine"
-                                    + " or container has, but 48MiB in a process with other roles")
+                            "off-heap memory for the state stores, at least 48MiB; 0: 1/32 of the machine's or container's memory, or 48MiB if the process also runs other roles")
                     @Default("0")
                     ByteSize cache,
-            @Doc("rack it stands in; standbys go to other ones where there are any") @Default("")
+            @Doc("rack of this instance; standbys are placed in other racks where possible") @Default("")
                     String rack,
             @Doc(
-                            "an instance that is silent for so long loses its partitions; 3s to"
-                                    + " 30s. Brokers refuse less than group.min.session.timeout.ms")
+                            "time without heartbeats after which an instance loses its partitions; 3s to 30s. Brokers reject values below group.min.session.timeout.ms")
                     @Default("6s")
                     Duration sessionTimeout,
-            @Doc("how long the shards of deleted and overwritten objects are kept") @Default("7d")
+            @Doc("history window: how long the shards of deleted and overwritten objects are retained") @Default("7d")
                     Duration horizon,
             @Doc(
                             "trim history automatically while more than a fifth of the nodes are"
@@ -194,263 +198,268 @@ public record CyxConfig(
                     @Default("0")
                     @Range(min = 0, max = 100)
                     int autoTrimPercent,
-            @Doc("the most recent history, which an automatic trim keeps") @Default("1h")
+            @Doc("most recent history that an automatic trim keeps") @Default("1h")
                     Duration autoTrimKeep,
             @Doc(
-                            "shards whose placement never came to the log are deleted after this;"
-                                    + " more than any gateway's ingest.lease")
+                            "time after which shards with no placement record in the log are deleted; must exceed every gateway's ingest.lease")
                     @Default("8d")
-                    Duration unplacedKept,
+                    Duration unplacedRetention,
             @Doc(
-                            "how long a day of bucket lifecycles takes, for those that are put from"
-                                    + " now on; less than 1d is for tests")
+                            "length of a day in bucket lifecycle rules that are set from now on; use less than 1d only in tests")
                     @Default("1d")
                     Duration lifecycleDay,
             @Doc(
-                            "a drain takes at least this long, in which writers come to know of it;"
-                                    + " less than 45s is for tests")
+                            "minimum duration of a drain, so that all writers learn of it; use less than 45s only in tests")
                     @Default("45s")
                     Duration drainMin,
-            @Doc("query servers, host:port, comma-separated, for all other roles")
+            @Doc("comma-separated host:port list of query servers, used by all other roles")
                     @Default("127.0.0.1:7001")
                     String query) {}
 
-    /** Repair. */
+    /**
+ * Settings of repair and rebalancing.
+ */
     public record Repair(
-            @Doc("folder of the state stores; the log rebuilds them") @Default("data/repair")
+            @Doc("directory of the state stores, which can be rebuilt from the log") @Default("data/repair")
                     Path dataDir,
-            @Doc("a failed node may return within this time before its shards are rebuilt")
+            @Doc("how long to wait for a failed node to return before its shards are rebuilt")
                     @Default("15m")
                     Duration grace,
-            @Doc("chunks under repair at once, of those this process decides about")
+            @Doc("maximum concurrent chunk repairs scheduled by this process")
                     @Default("64")
                     @Range(min = 1, max = 1024)
                     int inFlightMax,
-            @Doc("of these, with shards for the same node")
+            @Doc("maximum concurrent repairs that write to the same node")
                     @Default("16")
                     @Range(min = 1, max = 1024)
                     int inFlightPerNodeMax,
-            @Doc("bytes that they read and write") @Default("256MiB") ByteSize bytesInFlightMax,
-            @Doc("bytes that they write to one node") @Default("64MiB")
+            @Doc("maximum bytes that in-flight repairs read and write") @Default("256MiB") ByteSize bytesInFlightMax,
+            @Doc("maximum bytes that in-flight repairs write to one node") @Default("64MiB")
                     ByteSize bytesInFlightPerNodeMax,
-            @Doc("bytes that one datacenter gets from others for them") @Default("128MiB")
+            @Doc("maximum bytes that in-flight repairs transfer into one datacenter from others") @Default("128MiB")
                     ByteSize bytesInFlightPerLinkMax,
             @Doc(
-                            "percent of these limits and of balancing's that are used however long"
-                                    + " reads of gateways take; 100: they are not heeded")
+                            "lowest percentage of the repair and rebalancing limits that the throttle allows when gateway reads slow down; 100: never throttle")
                     @Default("12")
                     @Range(min = 1, max = 100)
-                    int paceFloorPercent,
-            @Doc("bytes that a node gives and takes in an hour while nodes are balanced")
+                    int throttleFloorPercent,
+            @Doc("maximum bytes per hour that rebalancing moves to and from one node")
                     @Default("10GB")
                     ByteSize rebalanceBytesPerHour,
-            @Doc("the same of a datacenter, from and to others") @Default("100GB")
+            @Doc("maximum bytes per hour that rebalancing moves between one datacenter and the others") @Default("100GB")
                     ByteSize rebalanceLinkBytesPerHour,
             @Doc(
-                            "nodes are balanced when one uses so many percent of its capacity more"
-                                    + " or less than all do; until half of that is left")
+                            "rebalancing starts when a node's utilization differs from the cluster's by this many percentage points, and stops at half of that")
                     @Default("5")
                     @Range(min = 1, max = 50)
                     int rebalanceSkewPercent) {}
 
-    /** The S3 side. */
+    /**
+ * Settings of the S3 gateway.
+ */
     public record Gateway(
-            @Doc("address it listens on") @Default("127.0.0.1") String host,
-            @Doc("port it listens on; 0 in dev: a free one, chosen once")
+            @Doc("address to listen on") @Default("127.0.0.1") String host,
+            @Doc("port to listen on; 0 in dev: choose a free port on first start")
                     @Default("9000")
                     @Range(min = 0, max = 65_535)
                     int port,
-            @Doc("region of buckets that ask for none, see cluster.regions") @Default("us-east-1")
+            @Doc("default region for new buckets; see cluster.regions") @Default("us-east-1")
                     String region,
-            @Doc("names of the endpoint: bucket.NAME names a bucket, too")
+            @Doc("domain names of the endpoint, for virtual-hosted-style requests (BUCKET.DOMAIN)")
                     @Default("localhost,s3.localhost")
                     List<String> domains,
-            @Doc("names under which buckets are websites: bucket.NAME") @Default("web.localhost")
+            @Doc("domain names of the static website endpoint (BUCKET.DOMAIN)") @Default("web.localhost")
                     List<String> websiteDomains,
-            @Doc("whose objects are in new buckets, and whether access lists count: S3's names")
+            @Doc("S3 Object Ownership setting of new buckets, which determines who owns objects and whether ACLs apply")
                     @Default("BucketOwnerEnforced")
                     String ownership,
-            @Doc("PEM file of the endpoint's certificate chain, for TLS; when empty: plain HTTP")
+            @Doc("PEM file with the endpoint's TLS certificate chain; empty: plain HTTP")
                     @Default("")
                     String tlsCertificate,
-            @Doc("PEM file of its key, without a passphrase") @Default("") String tlsKey,
+            @Doc("PEM file with the certificate's private key, unencrypted") @Default("") String tlsKey,
             @Doc(
-                            "whether clients may send encryption keys of theirs (SSE-C) without"
-                                    + " TLS, as through a proxy that ends it; from this machine they"
-                                    + " always may")
+                            "allow SSE-C keys over plain HTTP, such as behind a proxy that terminates TLS; always allowed from the local machine")
                     @Default("false")
                     boolean customerKeysInClear,
             @Doc(
-                            "requests of one access key that a gateway answers in a second, others"
-                                    + " get SlowDown; 0: as many as it can")
+                            "rate limit per access key and gateway, in requests per second; excess requests get SlowDown; 0: no limit")
                     @Default("0")
                     @Range(min = 0, max = 1_000_000)
                     int requestsPerSecondMax,
             @Doc(
-                            "requests of one access key that a gateway has open at once, others get"
-                                    + " SlowDown; 0: as many as it can")
+                            "maximum concurrent requests per access key and gateway; excess requests get SlowDown; 0: no limit")
                     @Default("0")
                     @Range(min = 0, max = 1_000_000)
                     int requestsPerKeyMax,
-            @Doc("buckets that a user may own, unless the user's quota names a number; 0: no limit")
+            @Doc("maximum buckets per user, unless the user's quota overrides it; 0: no limit")
                     @Default("10000")
                     @Range(min = 0, max = 1_000_000_000)
                     int bucketsPerUserMax,
-            @Doc("whether each request is written to cyx.access-log") @Default("true")
+            @Doc("write every request to cyx.access-log") @Default("true")
                     boolean accessLog,
             @Doc(
-                            "how often buckets that log their requests get an object with them; needs accessLog")
+                            "interval at which server access logs are delivered for buckets with logging enabled; requires accessLog")
                     @Default("5m")
                     Duration bucketLogEvery,
             @Doc(
-                            "URL=audiences of each OpenID Connect issuer whose tokens may assume"
-                                    + " roles; audiences with blanks between them")
+                            "OpenID Connect issuers whose tokens may assume roles, as URL=audiences; separate audiences with spaces")
                     @Default("")
                     Map<String, String> tokenIssuers,
             @Doc("file with the root access key and secret, mode 600") @Default("data/credentials")
                     Path credentials) {}
 
-    /** The web console; the key pair of {@code gateway.credentials} sees everything. */
+    /**
+ * Settings of the web console. The key pair in {@code gateway.credentials} has full access.
+ */
     public record Console(
-            @Doc("address it listens on, plain HTTP") @Default("127.0.0.1") String host,
-            @Doc("port it listens on; in dev, when it is in use: a free one")
+            @Doc("address to listen on (plain HTTP)") @Default("127.0.0.1") String host,
+            @Doc("port to listen on; dev chooses a free port if this one is in use")
                     @Default("9001")
                     @Range(min = 0, max = 65_535)
                     int port,
             @Doc(
-                            "file like gateway.credentials, of a key pair that is shown the cluster's"
-                                    + " health and nothing of what is stored; empty: none")
+                            "file in the format of gateway.credentials, with a key pair that can view cluster health but no stored data; empty: none")
                     @Default("")
                     String healthCredentials) {}
 
-    /** The log as tables of a PostgreSQL database. */
+    /**
+ * Settings of the PostgreSQL projection.
+ */
     public record Projection(
-            @Doc("the database, jdbc:postgresql://HOST:PORT/NAME; empty in dev: one of its own")
+            @Doc("database URL, as jdbc:postgresql://HOST:PORT/NAME; empty in dev: start a local database")
                     @Default("")
                     String jdbcUrl,
-            @Doc("who asks it; empty: as the URL says, or the user of the machine") @Default("")
+            @Doc("database user; empty: the user in the URL, or the operating system user") @Default("")
                     String user,
-            @Doc("file, mode 600, with the password; empty: none, or as the URL says") @Default("")
+            @Doc("file with the database password, mode 600; empty: no password, or the one in the URL") @Default("")
                     String passwordFile,
-            @Doc("how long requests to gateways are among the tables") @Default("3d")
+            @Doc("how long gateway requests are retained in the tables") @Default("3d")
                     Duration accessLogKept) {}
 
-    /** Targets of bucket notifications; gateways and `cyxcloud notifications` need the same. */
+    /**
+ * Targets of bucket notifications. Gateways and {@code cyxcloud notifications} must use the same targets.
+ */
     public record Notifications(
             @Doc(
-                            "name=address of each: http://HOST/PATH, https://HOST/PATH or"
-                                    + " kafka:TOPIC. Buckets name them arn:aws:sns:::NAME or"
-                                    + " arn:aws:sqs:::NAME")
+                            "targets as name=address, where address is http://HOST/PATH, https://HOST/PATH or kafka:TOPIC. Buckets refer to them as arn:aws:sns:::NAME or arn:aws:sqs:::NAME")
                     @Default("")
                     Map<String, String> targets) {}
 
-    /** The data path. */
+    /**
+ * Settings of the data path.
+ */
     public record Ingest(
-            @Doc("plaintext of a chunk, the unit of erasure coding; 0: by bandwidth and latency")
+            @Doc("plaintext size of a chunk, the unit of erasure coding; 0: derive it from bandwidth and latency")
                     @Default("0")
                     ByteSize chunkSize,
-            @Doc("bytes a second of the path to the nodes") @Default("1GiB") ByteSize bandwidth,
-            @Doc("time until a node has answered") @Default("4ms") Duration latency,
-            @Doc("a chunk chosen by bandwidth and latency is not smaller than this")
+            @Doc("bandwidth to the nodes in bytes per second, used to choose the chunk size") @Default("1GiB") ByteSize bandwidth,
+            @Doc("response time of a node, used to choose the chunk size") @Default("4ms") Duration latency,
+            @Doc("minimum chunk size when it is derived from bandwidth and latency")
                     @Default("1MiB")
                     ByteSize chunkSizeMin,
-            @Doc("objects up to this size travel in the log, not in shards") @Default("16KiB")
+            @Doc("objects up to this size are stored inline in the log instead of in shards") @Default("16KiB")
                     ByteSize inlineSizeMax,
-            @Doc("bodies in memory in one process, beyond it writers wait") @Default("192MiB")
+            @Doc("maximum bytes of request bodies buffered per process; writers wait beyond this limit") @Default("192MiB")
                     ByteSize bytesInFlightMax,
-            @Doc("cores that code and hash chunks at once; 0: all")
+            @Doc("cores used for erasure coding and hashing; 0: all")
                     @Default("0")
                     @Range(min = 0, max = 1024)
                     int cores,
-            @Doc("an upload is committed within this time or not at all; at most 7d") @Default("1d")
+            @Doc("time within which an upload must be committed; at most 7d") @Default("1d")
                     Duration lease,
-            @Doc("file with the key that wraps data keys, made on first use, mode 600")
+            @Doc("master key file, whose keys wrap the data keys; created on first use with mode 600")
                     @Default("data/keys/master.key")
                     Path keyFile,
-            @Doc("file, mode 600, with the passphrase that unlocks keyFile; empty: not locked")
+            @Doc("file with the passphrase that unlocks keyFile, mode 600; empty: keyFile is not locked")
                     @Default("")
                     Path keyPassphrase) {}
 
-    /** The way to storage nodes; they listen on TCP and UDP at the same port number. */
+    /**
+ * Settings for connections to storage nodes, which listen on the same port for TCP and UDP.
+ */
     public record Net(
-            @Doc("auto: TCP inside the datacenter, QUIC across; quic falls back to tcp")
+            @Doc("transport to storage nodes. auto: TCP within a datacenter and QUIC between datacenters; quic falls back to tcp")
                     @Default("auto")
                     Transport transport,
-            @Doc("datacenter this process stands in; empty: the round trip decides") @Default("")
+            @Doc("datacenter of this process; empty: infer locality from the round-trip time") @Default("")
                     String datacenter,
-            @Doc("UDP payload that the network's paths carry, in bytes")
+            @Doc("largest UDP payload that the network paths carry, in bytes")
                     @Default("1350")
                     @Range(min = 1200, max = 16_000)
                     int datagramBytes) {}
 
-    /** PEM files of mutual TLS; `cyxcloud pki issue` makes them. */
+    /**
+ * PEM files for mutual TLS, as created by {@code cyxcloud pki issue}.
+ */
     public record Tls(
             @Doc("this process's certificate") @Default("data/pki/process.crt") Path certificate,
-            @Doc("its private key, PKCS#8, mode 600") @Default("data/pki/process.key") Path key,
-            @Doc("certificate of the cluster's authority") @Default("data/pki/ca.crt")
+            @Doc("this process's private key, PKCS#8, mode 600") @Default("data/pki/process.key") Path key,
+            @Doc("certificate of the cluster's CA") @Default("data/pki/ca.crt")
                     Path authority) {}
 
-    /** {@code /metrics}, {@code /healthz} and {@code /readyz}. */
+    /**
+ * Settings of the server for {@code /metrics}, {@code /healthz} and {@code /readyz}.
+ */
     public record Metrics(
-            @Doc("address they are told on") @Default("127.0.0.1") String host,
+            @Doc("address to listen on") @Default("127.0.0.1") String host,
             @Doc(
-                            "port; 0: 9600 for dev, 9601 placement, 9602 node, 9603 repair, 9604"
-                                    + " gateway, 9605 console, 9606 projection, 9607 notifications,"
-                                    + " 9608 relay, or a free one where that is taken")
+                            "port to listen on; 0: 9600 for dev, 9601 placement, 9602 node, 9603 repair, 9604 gateway, 9605 console, 9606 projection, 9607 notifications, 9608 relay, or a free port if that one is in use")
                     @Default("0")
                     @Range(min = 0, max = 65_535)
                     int port,
-            @Doc("file that tells Prometheus (file_sd_configs) the address; empty: none")
+            @Doc("file to write the address to, for Prometheus file_sd_configs; empty: none")
                     @Default("")
                     Path targetFile) {}
 
-    /** A trace a request, through all processes, of a few requests. */
+    /**
+ * Settings for distributed tracing of a sample of requests.
+ */
     public record Traces(
-            @Doc("collector that takes OTLP over HTTP, http://HOST:4318/v1/traces; empty: none")
+            @Doc("OTLP/HTTP collector, as http://HOST:4318/v1/traces; empty: tracing is off")
                     @Default("")
                     String endpoint,
             @Doc(
-                            "of a million requests and repairs, so many have a trace; the gateway's and the"
-                                    + " repair agent's setting counts")
+                            "traces sampled per million requests and repairs; only the settings of gateways and repair agents apply")
                     @Default("1000")
                     @Range(min = 0, max = 1_000_000)
                     int perMillion) {}
 
-    /** A cluster on one machine. */
+    /**
+ * Settings of the single-machine development cluster.
+ */
     public record Dev(
-            @Doc("folder of everything that is kept") @Default("data") Path dataDir,
-            @Doc("port of the first node, the others follow; 0: free ones, chosen once")
+            @Doc("directory for all cluster data") @Default("data") Path dataDir,
+            @Doc("port of the first node; the others use consecutive ports; 0: choose free ports on first start")
                     @Default("7101")
                     @Range(min = 0, max = 65_000)
                     int nodePort,
-            @Doc("bytes each node may store; 0: an equal share of the disk") @Default("0")
+            @Doc("maximum bytes that each node stores; 0: an equal share of the disk") @Default("0")
                     ByteSize nodeCapacity,
             @Doc(
-                            "storage nodes, over its datacenters; only more once there is data."
-                                    + " Fewer than 14 have no room for class STANDARD")
+                            "number of storage nodes, spread over the datacenters; can only be increased once there is data. Class STANDARD needs at least 14")
                     @Default("14")
                     @Range(min = 6, max = 200)
                     int nodes,
-            @Doc("datacenters that the nodes stand in; fixed once there is data")
+            @Doc("number of datacenters; cannot be changed once there is data")
                     @Default("4")
                     @Range(min = 1, max = 6)
                     int datacenters,
-            @Doc("brokers; fixed once there is a log") @Default("1") @Range(min = 1, max = 5)
+            @Doc("number of brokers; cannot be changed after the first start") @Default("1") @Range(min = 1, max = 5)
                     int brokers,
-            @Doc("placement instances; several have processes of their own")
+            @Doc("number of metadata instances; if more than one, each runs in a separate process")
                     @Default("1")
                     @Range(min = 1, max = 9)
                     int placements,
-            @Doc("gateways; several have processes of their own")
+            @Doc("number of gateways; if more than one, each runs in a separate process")
                     @Default("1")
                     @Range(min = 1, max = 9)
                     int gateways,
-            @Doc("whether there is a web console") @Default("true") boolean console,
-            @Doc("whether the log is kept as tables of a PostgreSQL database, see projection")
+            @Doc("run the web console") @Default("true") boolean console,
+            @Doc("run the PostgreSQL projection; see the projection section")
                     @Default("false")
                     boolean projection,
-            @Doc("each role in a process of its own") @Default("false") boolean processes,
-            @Doc("further Java flags of its processes, comma-separated") @Default("")
+            @Doc("run each role in a separate process") @Default("false") boolean processes,
+            @Doc("comma-separated additional JVM flags for child processes") @Default("")
                     List<String> javaFlags,
-            @Doc("restart a child process that ends by itself") @Default("true") boolean restart) {}
+            @Doc("restart child processes that exit unexpectedly") @Default("true") boolean restart) {}
 }

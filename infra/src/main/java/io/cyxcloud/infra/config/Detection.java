@@ -2,11 +2,17 @@ package io.cyxcloud.infra.config;
 
 import java.time.Duration;
 
-/** How soon a node that fails is known to have; the same for all processes of a cluster. */
+/**
+ * How quickly node failures are detected. All processes of a cluster must use the same profile.
+ */
 public enum Detection {
-    /** Within 10 s; a pause of 3 s is no failure. */
+    /**
+ * Detects a failure within 10 s and tolerates pauses of 3 s.
+ */
     NORMAL(Duration.ofSeconds(1), Duration.ofSeconds(5)),
-    /** Within 3 s, for machines and networks that never pause for one. */
+    /**
+ * Detects a failure within 3 s. For machines and networks that never pause for a second.
+ */
     FAST(Duration.ofMillis(250), Duration.ofSeconds(1));
 
     private final Duration heartbeatPeriod;
@@ -17,12 +23,16 @@ public enum Detection {
         this.diskProbePeriod = diskProbePeriod;
     }
 
-    /** How often a node says that it lives. */
+    /**
+ * Returns the interval between a node's heartbeats.
+ */
     public Duration heartbeatPeriod() {
         return heartbeatPeriod;
     }
 
-    /** How often a disk is asked whether it is there. */
+    /**
+ * Returns the interval between checks that a disk is still accessible.
+ */
     public Duration diskProbePeriod() {
         return diskProbePeriod;
     }

@@ -14,8 +14,7 @@ import org.apache.kafka.connect.storage.Converter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives any sink of Kafka Connect the values of the log as JSON text, one object a record, its type
- * first. Thread-safe.
+ * Kafka Connect converter that presents event log values to any sink as JSON text: one object per record, with the type as its first field. Thread-safe.
  */
 public final class EventJsonConverter implements Converter {
     private final Map<String, AvroCodec<?>> codecs = new ConcurrentHashMap<>();
@@ -24,8 +23,7 @@ public final class EventJsonConverter implements Converter {
     public void configure(Map<String, ?> settings, boolean isKey) {
         if (isKey) {
             throw new DataException(
-                    "keys are bytes: key.converter="
-                            + "org.apache.kafka.connect.converters.ByteArrayConverter");
+                    "keys are raw bytes: set key.converter=org.apache.kafka.connect.converters.ByteArrayConverter");
         }
     }
 
@@ -48,10 +46,12 @@ public final class EventJsonConverter implements Converter {
                 return AvroCodec.ofEvents(known.valueType());
             }
         }
-        throw new DataException(topic + " is no topic of the log");
+        throw new DataException(topic + " is not a topic of the event log");
     }
 
-    /** Nobody but CyxCloud writes to the log. */
+    /**
+ * Always throws, because only CyxCloud may write to the event log.
+ */
     @Override
     public byte[] fromConnectData(String topic, Schema schema, Object value) {
         throw new DataException("Kafka Connect cannot write to " + topic);

@@ -26,8 +26,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Buckets, objects, their versions and where their shards are, as JSON. Blocking, thread-safe.
- * Reads are linearizable, and each has a page's bound.
+ * Renders buckets, objects, versions and shard locations as JSON. Reads are linearizable and bounded by a page size. Blocking; thread-safe.
  */
 final class Browser {
     static final int BUCKETS_MAX = 1_000;
@@ -43,7 +42,9 @@ final class Browser {
         this.metadata = metadata;
     }
 
-    /** One page of the buckets whose names start with {@code prefix} and follow {@code after}. */
+    /**
+ * Returns one page of the buckets whose names start with {@code prefix} and follow {@code after}.
+ */
     ObjectNode buckets(String prefix, String after) {
         BucketsAnswer page = metadata.buckets(new FindBuckets(prefix, after, null, BUCKETS_MAX));
         ObjectNode json = JSON.objectNode();
@@ -65,16 +66,17 @@ final class Browser {
                 .put("objectLock", row.rules().objectLock());
     }
 
-    /** The id of a bucket's name, as events have it. */
+    /**
+ * Returns the id under which a bucket appears in events.
+ */
     Optional<String> bucketId(String name) {
         return metadata.bucket(name).map(row -> row.bucket().value().toString());
     }
 
     /**
-     * A page of keys and common prefixes; empty when there is no such bucket.
-     *
-     * @param asOf Unix ms; empty for now
-     */
+ * Returns a page of keys and common prefixes, or empty if the bucket does not exist.
+ * @param asOf point in time in Unix ms; empty for the current state
+ */
     Optional<ObjectNode> objects(String bucket, String prefix, String after, OptionalLong asOf) {
         return metadata.bucket(bucket)
                 .map(row -> {
@@ -100,7 +102,9 @@ final class Browser {
                 });
     }
 
-    /** A version of a key with the others' names and a page of its chunks' shards. */
+    /**
+ * Returns one version of a key, the list of its versions, and a page of its chunks with their shards.
+ */
     Optional<ObjectNode> object(
             String bucket, String key, @Nullable VersionName version, int streamIndex, int chunk) {
         return metadata.bucket(bucket)
@@ -117,10 +121,9 @@ final class Browser {
     }
 
     /**
-     * The same of the version that was current at a time. Where its shards are is of now.
-     *
-     * @param timeMs Unix ms
-     */
+ * Returns the version that was current at a point in time, with its present shard locations.
+ * @param timeMs Unix ms
+ */
     Optional<ObjectNode> objectAsOf(
             String bucket, String key, long timeMs, int streamIndex, int chunk) {
         return metadata.bucket(bucket)
@@ -155,14 +158,16 @@ final class Browser {
         return json;
     }
 
-    /** The newest versions of a key; one more than is shown, if there are more. */
+    /**
+ * Returns the newest versions of a key, with one extra entry if the list is truncated.
+ */
     private ArrayNode versions(BucketRow row, String key) {
         ArrayNode json = JSON.arrayNode();
         VersionPage page =
                 metadata.versions(
                         new VersionsQuery(row.bucket(), key, "", "", null, VERSIONS_MAX + 1));
         for (ListedVersion one : page.entries()) {
-            if (one.key().equals(key)) { // its versions come before those of longer keys
+            if (one.key().equals(key)) { // The key's own versions sort before those of longer keys.
                 json.addObject()
                         .put("id", one.name().text())
                         .put("latest", one.latest())
@@ -224,7 +229,7 @@ final class Browser {
                 .put("dataShards", chunk.scheme().dataShards())
                 .put("lengthBytes", chunk.lengthBytes())
                 .put("shardSizeBytes", chunk.shardSizeBytes())
-                .put("left", chunk.health().leftCount());
+                .put("available", chunk.health().leftCount());
         ArrayNode missing = json.putArray("missing");
         chunk.health().missing().forEach(missing::add);
         ArrayNode shards = json.putArray("shards");

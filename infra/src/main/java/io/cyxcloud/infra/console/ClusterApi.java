@@ -21,7 +21,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Answers from the log and from metadata. */
+/**
+ * Implements the console API on top of the event log and metadata.
+ */
 public final class ClusterApi implements ConsoleApi {
     private static final int USERS_MAX = 1_000;
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
@@ -33,11 +35,10 @@ public final class ClusterApi implements ConsoleApi {
     private final Supplier<List<UserRow>> users;
 
     /**
-     * Makes one; closing its parts is the caller's.
-     *
-     * @param past of the same cluster's log
-     * @param users all users, by name
-     */
+ * Creates the API. The caller remains responsible for closing the arguments.
+ * @param past reads the same cluster's log
+ * @param users supplies all users, sorted by name
+ */
     public ClusterApi(
             Pulse pulse,
             EventStreams events,
@@ -174,19 +175,21 @@ public final class ClusterApi implements ConsoleApi {
     private static String required(Map<String, String> parameters, String name) {
         String value = parameters.getOrDefault(name, "");
         if (value.isEmpty()) {
-            throw new IllegalArgumentException("expected the parameter " + name);
+            throw new IllegalArgumentException("missing parameter " + name);
         }
         return value;
     }
 
-    /** What is asked for is of this time, Unix ms; empty for now. */
+    /**
+ * Parses the {@code asOf} parameter (Unix ms). Returns empty if the request is for the current state.
+ */
     private static OptionalLong moment(Map<String, String> parameters) {
         String value = parameters.getOrDefault("asOf", "");
         if (value.isEmpty()) {
             return OptionalLong.empty();
         }
         if (!value.matches("[0-9]{1,15}") || Long.parseLong(value) > System.currentTimeMillis()) {
-            throw new IllegalArgumentException("asOf: expected a past time, Unix ms");
+            throw new IllegalArgumentException("asOf: expected a past time in Unix ms");
         }
         return OptionalLong.of(Long.parseLong(value));
     }

@@ -5,30 +5,31 @@ import io.cyxcloud.infra.console.core.EventFilter;
 import java.util.Map;
 import java.util.Optional;
 
-/** What the pages ask for. Blocking, thread-safe; all of it is for who has signed in. */
+/**
+ * The data behind the console's pages. Every call requires a signed-in user. Blocking; thread-safe.
+ */
 public interface ConsoleApi {
     /**
-     * The answer to a GET; empty when there is nothing there.
-     *
-     * @param path without {@code /api}
-     * @throws IllegalArgumentException when a parameter is not valid
-     */
+ * Returns the response to a GET request, or empty if the resource does not exist.
+ * @param path the request path without {@code /api}
+ * @throws IllegalArgumentException if a parameter is invalid
+ */
     Optional<JsonNode> answer(String path, Map<String, String> parameters);
 
     /**
-     * What a stream of events is to show: {@code topics}, {@code node}, {@code bucket}.
-     *
-     * @throws IllegalArgumentException when there is no such topic
-     */
+ * Builds an event filter from the {@code topics}, {@code node} and {@code bucket} parameters.
+ * @throws IllegalArgumentException if a topic is unknown
+ */
     EventFilter filter(Map<String, String> parameters);
 
     /**
-     * Has a listener told of what the log takes from now on.
-     *
-     * @return false when there are too many already
-     */
+ * Subscribes a listener to events appended from now on.
+ * @return false if the listener limit is reached
+ */
     boolean listen(EventStreams.Listener listener, EventFilter filter);
 
-    /** Tells it no more. */
+    /**
+ * Unsubscribes a listener.
+ */
     void leave(EventStreams.Listener listener);
 }

@@ -16,20 +16,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells listeners of events as the log takes them. One feed and one thread serve all, while there
- * are any; a record is decoded only when somebody wants its topic. Thread-safe.
+ * Broadcasts new events from the log to listeners. All listeners share one feed and one thread, which exist only while there are listeners. A record is decoded only if a listener subscribes to its topic. Thread-safe.
  */
 public final class EventStreams implements AutoCloseable {
-    /** At once; each costs what it is told. */
+    /**
+ * Maximum number of concurrent listeners. Each adds work for every event that it receives.
+ */
     public static final int LISTENERS_MAX = 16;
 
     private static final Logger LOG = LoggerFactory.getLogger(EventStreams.class);
 
-    /** Takes events, one JSON object each. Called by the feed's thread: must not block. */
+    /**
+ * Receives events as JSON objects. Called on the feed's thread, so it must not block.
+ */
     public interface Listener {
         void hear(String event);
 
-        /** There will be no more. */
+        /**
+ * Called when no more events will be delivered.
+ */
         void end();
     }
 
@@ -43,10 +48,9 @@ public final class EventStreams implements AutoCloseable {
     }
 
     /**
-     * Has a listener told of what comes from now on.
-     *
-     * @return false when there are too many already
-     */
+ * Subscribes a listener to events appended from now on.
+ * @return false if the listener limit is reached
+ */
     public synchronized boolean add(Listener listener, EventFilter filter) {
         if (closed || listeners.size() >= LISTENERS_MAX) {
             return false;
@@ -60,7 +64,9 @@ public final class EventStreams implements AutoCloseable {
         return true;
     }
 
-    /** Tells it no more. */
+    /**
+ * Unsubscribes a listener.
+ */
     public synchronized void remove(Listener listener) {
         listeners.remove(listener);
         if (listeners.isEmpty() && feed != null) {
@@ -88,9 +94,9 @@ public final class EventStreams implements AutoCloseable {
         try {
             reading.run(this::tell);
         } catch (RuntimeException e) {
-            LOG.warn("events cannot be read on", e);
+            LOG.warn("event feed failed", e);
             synchronized (this) {
-                if (feed == reading) { // and not another one's
+                if (feed == reading) { // A newer feed may have replaced this one.
                     feed = null;
                     for (Listener listener : Set.copyOf(listeners.keySet())) {
                         listener.end();

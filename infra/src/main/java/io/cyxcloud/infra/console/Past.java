@@ -16,9 +16,13 @@ import io.cyxcloud.placement.client.Metadata;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The cluster and its buckets as of a past moment, as JSON. Blocking, thread-safe. */
+/**
+ * Renders the cluster and its buckets at a past point in time as JSON. Blocking; thread-safe.
+ */
 final class Past {
-    /** Of who was not heard in that time nothing is shown but the map. */
+    /**
+ * A node with no heartbeat in this window is shown with its cluster map entry only.
+ */
     private static final long HEARTBEATS_MS = 10_000;
 
     private final PastEvents log;
@@ -29,7 +33,9 @@ final class Past {
         this.metadata = metadata;
     }
 
-    /** From when on moments can be asked for. */
+    /**
+ * Returns the time range that point-in-time queries can cover.
+ */
     ObjectNode history() {
         KeptHistory kept = metadata.history();
         return JsonNodeFactory.instance
@@ -39,7 +45,9 @@ final class Past {
                 .put("nowMs", System.currentTimeMillis());
     }
 
-    /** The cluster map that held then, with what nodes said of themselves. */
+    /**
+ * Returns the cluster map at a point in time, with the nodes' heartbeats from that time.
+ */
     ObjectNode status(long timeMs) {
         NodesFold nodes = new NodesFold();
         nodes.apply(log.last(Topics.CLUSTER_MAP, timeMs).orElse(ClusterMap.EMPTY));
@@ -59,7 +67,7 @@ final class Past {
      * of one page of today's buckets, so it may be short or empty although more pages follow.
      */
     ObjectNode buckets(long timeMs, String prefix, String after) {
-        // read first: the events then include every change after this page
+        // Read the page first, so that the events include every change after it.
         BucketsAnswer page =
                 metadata.buckets(new FindBuckets(prefix, after, null, Browser.BUCKETS_MAX));
         String last = page.truncated() ? page.rows().getLast().name() : "";

@@ -18,14 +18,15 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Reads what topics had at past times, committed records only, without a consumer group. Blocking;
- * each call has a connection of its own. Thread-safe.
+ * Reads committed records by timestamp, without a consumer group. Each call blocks and uses its own consumer. Thread-safe.
  */
 public final class PastEvents {
     private static final Duration POLL_MAX = Duration.ofMillis(200);
     private static final Duration READ_MAX = Duration.ofSeconds(10);
 
-    /** Offsets before a time that are looked at first; marks of transactions are among them. */
+    /**
+ * Initial number of offsets to search backwards. Some of them are transaction markers.
+ */
     private static final long LOOK_BACK = 16;
 
     private final KafkaAccess kafka;
@@ -35,12 +36,11 @@ public final class PastEvents {
     }
 
     /**
-     * Hands on what a topic took between two times, in order within a partition.
-     *
-     * @param fromMs Unix ms; what was taken then counts
-     * @param toMs Unix ms; the same
-     * @throws LogUnavailableException when it cannot be read in time
-     */
+ * Passes the records appended between two times to the sink, in order within each partition.
+ * @param fromMs Unix ms, inclusive
+ * @param toMs Unix ms, inclusive
+ * @throws LogUnavailableException if the read fails or times out
+ */
     public <T> void between(Topic<T> topic, long fromMs, long toMs, EventTail.Sink<T> sink) {
         try (Reading<T> reading = new Reading<>(kafka, topic)) {
             reading.hand(reading.offsets(fromMs), reading.offsets(toMs + 1), sink);
@@ -50,10 +50,9 @@ public final class PastEvents {
     }
 
     /**
-     * The last record that a topic of one partition had at a time.
-     *
-     * @throws LogUnavailableException when it cannot be read in time
-     */
+ * Returns the last record that a single-partition topic had at the given time.
+ * @throws LogUnavailableException if the read fails or times out
+ */
     public <T> Optional<T> last(Topic<T> topic, long timeMs) {
         try (Reading<T> reading = new Reading<>(kafka, topic)) {
             Map<TopicPartition, Long> ends = reading.offsets(timeMs + 1);
@@ -76,7 +75,9 @@ public final class PastEvents {
         }
     }
 
-    /** One call's consumer. */
+    /**
+ * The consumer for one call.
+ */
     private static final class Reading<T> implements AutoCloseable {
         private final RecordDecoder<T> decoder;
         private final KafkaConsumer<byte[], byte[]> consumer;
@@ -103,7 +104,9 @@ public final class PastEvents {
             return consumer.beginningOffsets(partitions);
         }
 
-        /** The first offset of each partition that is not older; its end where there is none. */
+        /**
+ * Returns each partition's first offset at or after the given time, or its end offset if there is none.
+ */
         Map<TopicPartition, Long> offsets(long timeMs) {
             Map<TopicPartition, Long> times = new HashMap<>();
             partitions.forEach(partition -> times.put(partition, Math.max(0, timeMs)));
@@ -125,7 +128,7 @@ public final class PastEvents {
             while (partitions.stream()
                     .anyMatch(p -> consumer.position(p) < ends.getOrDefault(p, 0L))) {
                 if (System.nanoTime() - untilNs > 0) {
-                    throw new KafkaException("it took longer than " + READ_MAX);
+                    throw new KafkaException("read timed out after " + READ_MAX);
                 }
                 for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL_MAX)) {
                     TopicPartition partition =

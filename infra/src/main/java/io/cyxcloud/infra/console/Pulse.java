@@ -23,8 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at the cluster every two seconds, by one thread of its own, and keeps the last look and an
- * hour of samples. What went wrong in a look is the status until the next. Thread-safe.
+ * Polls the cluster status every two seconds on its own thread, and keeps the latest status and one hour of samples. If a poll fails, the failure is the status until the next poll. Thread-safe.
  */
 public final class Pulse implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Pulse.class);
@@ -38,25 +37,28 @@ public final class Pulse implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread;
     private volatile ObjectNode status =
-            StatusJson.of(Verdict.unreachable("the console has just begun to look"));
+            StatusJson.of(Verdict.unreachable("the console is waiting for its first status poll"));
 
     /**
-     * Begins to look.
-     *
-     * @param meters told of each look
-     */
+ * Starts polling.
+ * @param meters updated after each poll
+ */
     public Pulse(CyxConfig config, ClusterMeters meters) {
         this.config = config;
         this.meters = meters;
         this.thread = Thread.ofPlatform().daemon().name("console-pulse").start(this::run);
     }
 
-    /** The last look; nobody changes it. */
+    /**
+ * Returns the latest status. Callers must not modify it.
+ */
     public ObjectNode status() {
         return status;
     }
 
-    /** The last hour: an array of equal length for each plot. */
+    /**
+ * Returns the last hour of samples as one array per plot, all of equal length.
+ */
     public ObjectNode series() {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         ArrayNode at = json.putArray("atMs");
@@ -64,7 +66,7 @@ public final class Pulse implements AutoCloseable {
         ArrayNode shards = json.putArray("shardEvents");
         ArrayNode reads = json.putArray("readP99Us");
         ArrayNode writes = json.putArray("writeP99Us");
-        ArrayNode repairs = json.putArray("repairsUnderWay");
+        ArrayNode repairs = json.putArray("repairsInFlight");
         ArrayNode rebuilt = json.putArray("rebuiltInMinute");
         ArrayNode incomplete = json.putArray("incomplete");
         for (Sample sample : history.samples()) {
@@ -97,14 +99,14 @@ public final class Pulse implements AutoCloseable {
                     look(watch);
                 } while (!isClosedAfterPause());
             } catch (RuntimeException e) {
-                LOG.warn("the cluster cannot be looked at: {}", e.toString());
+                LOG.warn("cannot poll the cluster status: {}", e.toString());
                 status = StatusJson.of(Verdict.unreachable(String.valueOf(e.getMessage())));
                 meters.unseen();
                 if (isClosedAfterPause()) {
                     return;
                 }
             } catch (InterruptedException e) {
-                return; // nobody interrupts it but the end of the process
+                return; // Only process shutdown interrupts this thread.
             }
         }
     }

@@ -36,8 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A complete cluster on this machine: a broker in a process of its own, and the other roles in this
- * process or, with {@code dev.processes}, in one each. Thread-safe.
+ * A complete cluster on this machine. The broker runs in a child process. The other roles run in this process or, with {@code dev.processes}, in one process each. Thread-safe.
  */
 public final class DevCluster implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DevCluster.class);
@@ -59,10 +58,9 @@ public final class DevCluster implements AutoCloseable {
     private volatile boolean brokersRun;
 
     /**
-     * Prepares a cluster: takes the folder, settles ports, makes what is kept. Nothing runs yet.
-     *
-     * @param report takes what a person should know, a line at a time; called by any thread
-     */
+ * Locks the data directory, assigns ports and creates the persistent files, without starting any role.
+ * @param report receives messages for the user, one line at a time, from any thread
+ */
     public static DevCluster prepare(ConfigLoader base, Consumer<String> report)
             throws IOException, InterruptedException {
         CyxConfig config = base.load();
@@ -127,7 +125,9 @@ public final class DevCluster implements AutoCloseable {
         return config.dev().projection() && config.projection().jdbcUrl().isEmpty();
     }
 
-    /** How to look at the projection's tables. */
+    /**
+ * Returns instructions for connecting to the projection's tables.
+ */
     public String tables() {
         return hasOwnDatabase()
                 ? DevDatabase.psql(ports.database())
@@ -135,17 +135,18 @@ public final class DevCluster implements AutoCloseable {
     }
 
     /**
-     * Starts new brokers and makes their log one that was exported; {@link #start} goes on.
-     *
-     * @param reports told after each step
-     * @return the last step that there is of it
-     */
+ * Starts new brokers and imports an exported log into them. Call {@link #start} afterwards.
+ * @param reports called after each step
+ * @return the manifest of the last step
+ */
     public Cut importLog(Archive archive, Consumer<LogImport.Progress> reports) throws Exception {
         startBrokers();
         return new LogImport(config.kafka(), archive, reports).run();
     }
 
-    /** Starts everything, and returns when objects can be written. */
+    /**
+ * Starts all roles and returns once objects can be written.
+ */
     public void start() throws Exception {
         local.expect(
                 specs.values().stream()
@@ -161,11 +162,11 @@ public final class DevCluster implements AutoCloseable {
         try (LogReconciliation reconciliation = new LogReconciliation(config.kafka(), report)) {
             if (reconciliation
                     .state()
-                    .reconciling()) { // no command can finish it while we are down
+                    .reconciling()) { // The CLI cannot finish the reconciliation while the cluster is down.
                 reconciliation.run();
             }
         }
-        // metadata first: nodes start while it waits for its partitions
+        // Start metadata first, so that nodes start while it waits for its partitions.
         startAll(Stream.concat(names(RoleKind.PLACEMENT).stream(), nodeNames().stream()).toList());
         start(RoleKind.REPAIR.command());
         for (String gateway : names(RoleKind.GATEWAY)) {
@@ -198,14 +199,18 @@ public final class DevCluster implements AutoCloseable {
         brokersRun = true;
     }
 
-    /** STANDARD, unless there are too few nodes for it. */
+    /**
+ * Returns STANDARD, or COMPACT if there are too few nodes for it.
+ */
     private StorageClass roomiestClass() {
         return ports.nodes().size() < StorageClass.STANDARD.scheme().totalShards()
                 ? StorageClass.COMPACT
                 : StorageClass.STANDARD;
     }
 
-    /** Whether this folder was empty before. */
+    /**
+ * Returns whether this is the first start in the data directory.
+ */
     public boolean isFresh() {
         return fresh;
     }
@@ -222,12 +227,16 @@ public final class DevCluster implements AutoCloseable {
         return folder.credentials();
     }
 
-    /** Node ids, in order of datacenter. */
+    /**
+ * Returns the node ids, ordered by datacenter.
+ */
     public List<String> nodeNames() {
         return names(RoleKind.NODE);
     }
 
-    /** The names of a kind's roles: broker, broker-2 and so on. */
+    /**
+ * Returns the names of the roles of one kind, such as broker and broker-2.
+ */
     public List<String> names(RoleKind kind) {
         return specs.values().stream()
                 .filter(spec -> spec.kind() == kind)
@@ -235,22 +244,30 @@ public final class DevCluster implements AutoCloseable {
                 .toList();
     }
 
-    /** The process of a role that has one of its own. */
+    /**
+ * Returns the pid of a role that runs in a child process.
+ */
     public long pid(String role) {
         return children.pid(role);
     }
 
-    /** The folder of a node's shards. */
+    /**
+ * Returns a node's data directory.
+ */
     public Path nodeFolder(String name) {
         return folder.node(name);
     }
 
-    /** A copy of what a role is configured with. */
+    /**
+ * Returns a copy of a role's configuration.
+ */
     public ConfigLoader configuration(String role) {
         return spec(role).config().copy();
     }
 
-    /** Starts a role that does not run: {@code broker}, {@code gateway}, a node id. */
+    /**
+ * Starts a stopped role, given a name such as {@code broker}, {@code gateway} or a node id.
+ */
     public void start(String role) throws Exception {
         RoleSpec spec = spec(role);
         LOG.info("starting {}", role);
@@ -262,9 +279,8 @@ public final class DevCluster implements AutoCloseable {
     }
 
     /**
-     * Stops a role: in this process in order, in a process of its own as {@code kill -9} does. It
-     * stays down until it is started.
-     */
+ * Stops a role until it is started again. An in-process role shuts down cleanly; a child process gets {@code kill -9}.
+ */
     public void stop(String role) throws Exception {
         if (isChild(spec(role))) {
             children.kill(role);
@@ -322,7 +338,9 @@ public final class DevCluster implements AutoCloseable {
         return spec;
     }
 
-    /** A few at a time: eighteen processes that start at once wait for each other's compilers. */
+    /**
+ * Starts a few roles at a time, because eighteen JVMs that start together compete for JIT compilation.
+ */
     private void startAll(List<String> names) throws Exception {
         try (ExecutorService starters = Executors.newFixedThreadPool(STARTING_MAX)) {
             CompletionService<String> starting = new ExecutorCompletionService<>(starters);
@@ -353,11 +371,13 @@ public final class DevCluster implements AutoCloseable {
             if (spec(role).kind() != RoleKind.NODE) {
                 throw e;
             }
-            report.accept(String.valueOf(e.getMessage())); // the others may still make a quorum
+            report.accept(String.valueOf(e.getMessage())); // The other nodes may still form a quorum.
         }
     }
 
-    /** Waits for those of the roles that have a process of their own. */
+    /**
+ * Waits until those of the roles that run in child processes have started.
+ */
     private void awaitChildren(List<String> roles) throws InterruptedException {
         List<String> own = roles.stream().filter(role -> isChild(spec(role))).toList();
         startup.await(() -> children.startupProgress(own));

@@ -15,7 +15,9 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** A PostgreSQL for the tables of a development cluster, on 127.0.0.1, without a password. */
+/**
+ * An embedded PostgreSQL server for a development cluster's projection. It listens on 127.0.0.1 without a password.
+ */
 public final class DevDatabase implements AutoCloseable {
     /** Effectively no limit: a {@link StartupWatch} decides when recovery has stalled. */
     private static final Duration START_MAX = Duration.ofDays(7);
@@ -44,21 +46,24 @@ public final class DevDatabase implements AutoCloseable {
         this.postgres = postgres;
     }
 
-    /** Where it is, once it runs. */
+    /**
+ * Returns the JDBC URL of the server on the given port.
+ */
     public static String jdbcUrl(int port) {
         return "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=postgres";
     }
 
-    /** What to type to look into it. */
+    /**
+ * Returns the psql command that connects to the server.
+ */
     static String psql(int port) {
         return "psql -h 127.0.0.1 -p " + port + " -U postgres";
     }
 
     /**
-     * Starts it, with what it had.
-     *
-     * @param folder of its software and its files
-     */
+ * Starts the server, keeping any existing data.
+ * @param folder directory for its binaries and data files
+ */
     static DevDatabase start(Path folder, int port, StartupWatch startup)
             throws IOException, InterruptedException {
         Path files = folder.resolve("files").toAbsolutePath();
@@ -78,7 +83,7 @@ public final class DevDatabase implements AutoCloseable {
                                         .setDataDirectory(files)
                                         .setCleanDataDirectory(false)
                                         .setPort(port)
-                                        .setServerConfig("fsync", "on") // it is off otherwise
+                                        .setServerConfig("fsync", "on") // The library disables fsync by default.
                                         .setPGStartupWait(START_MAX)
                                 ::start);
         Thread.ofPlatform().daemon().name("postgres-start").start(starting);
@@ -90,9 +95,7 @@ public final class DevDatabase implements AutoCloseable {
         } catch (ExecutionException | OperatorException e) {
             abandon(starting, pidFile, watchdog);
             throw new OperatorException(
-                    "PostgreSQL does not start here ("
-                            + e.getMessage()
-                            + "); projection.jdbcUrl may name one that runs",
+                    "PostgreSQL failed to start (" + e.getMessage() + "); set projection.jdbcUrl to use an existing database",
                     e);
         } catch (IOException | InterruptedException e) {
             abandon(starting, pidFile, watchdog);
@@ -109,7 +112,9 @@ public final class DevDatabase implements AutoCloseable {
                 .reduce("PostgreSQL is starting", (text, work) -> text + ", " + work);
     }
 
-    /** The library unpacks them once, without a sync. */
+    /**
+ * Syncs the binaries, which the library unpacks once without syncing.
+ */
     private static void syncBinaries(Path folder) throws IOException {
         try (var unpacked = Files.newDirectoryStream(folder, "PG-*")) {
             for (Path binaries : unpacked) {
@@ -137,21 +142,23 @@ public final class DevDatabase implements AutoCloseable {
         }
     }
 
-    /** Stops the server of a pid file, if it runs. */
+    /**
+ * Stops the server named in a pid file, if it is running.
+ */
     private static void stopServer(Path pidFile) throws IOException {
         Optional<ProcessHandle> running = server(pidFile);
         if (running.isEmpty()) {
             return;
         }
         long pid = running.get().pid();
-        // its fast stop, which does not wait for those who are connected
+        // SIGINT requests a fast shutdown, which does not wait for clients.
         new ProcessBuilder("kill", "-INT", String.valueOf(pid)).inheritIO().start();
         try {
             running.get().onExit().get(LEFTOVER_MAX.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("that of an earlier start, pid " + pid + ", does not end", e);
+            throw new IOException("the PostgreSQL server of an earlier run, pid " + pid + ", did not stop", e);
         }
     }
 

@@ -22,9 +22,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.stream.Stream;
 
-/** The folder of a development cluster, held by one process at a time. */
+/**
+ * The data directory of a development cluster, locked by one process at a time.
+ */
 public final class DevFolder implements AutoCloseable {
-    /** Who an operator's commands are. */
+    /**
+ * The identity that CLI commands use.
+ */
     static final PeerIdentity OPERATOR = new PeerIdentity(PeerRole.OPERATOR, "local");
 
     private static final String PKI = "pki";
@@ -40,7 +44,9 @@ public final class DevFolder implements AutoCloseable {
         this.lock = lock;
     }
 
-    /** Makes the folder where it is new, and takes it. */
+    /**
+ * Creates the directory if necessary and locks it.
+ */
     public static DevFolder open(Path root) {
         try {
             DurableFiles.createDirectories(root);
@@ -68,10 +74,10 @@ public final class DevFolder implements AutoCloseable {
                                     .getBytes(StandardCharsets.UTF_8)));
             return new DevFolder(root, channel, lock);
         } catch (FileAlreadyExistsException e) {
-            throw new OperatorException("data folder " + root + ": a file is in its place", e);
+            throw new OperatorException("data directory " + root + " exists but is not a directory", e);
         } catch (IOException e) {
             throw new OperatorException(
-                    "data folder " + root + " cannot be written: " + reason(e), e);
+                    "data directory " + root + " cannot be written: " + reason(e), e);
         }
     }
 
@@ -91,12 +97,16 @@ public final class DevFolder implements AutoCloseable {
         }
     }
 
-    /** The certificate with which commands of an operator ask a folder's cluster. */
+    /**
+ * Returns the certificate that CLI commands use for the cluster in a directory.
+ */
     public static TlsFiles operator(Path root) {
         return ClusterAuthority.files(root.resolve(PKI), OPERATOR);
     }
 
-    /** The certificate of a folder's first gateway. */
+    /**
+ * Returns the certificate of the first gateway of the cluster in a directory.
+ */
     public static TlsFiles gateway(Path root) {
         return ClusterAuthority.files(
                 root.resolve(PKI),
@@ -107,17 +117,23 @@ public final class DevFolder implements AutoCloseable {
         return root;
     }
 
-    /** Where a process tells Prometheus its address. */
+    /**
+ * Returns the Prometheus target file of a process.
+ */
     public Path metricsTarget(String process) {
         return root.resolve("metrics").resolve(process + ".json");
     }
 
-    /** The log of a broker. */
+    /**
+ * Returns a broker's log directory.
+ */
     public Path broker(String name) {
         return root.resolve(name);
     }
 
-    /** Holds the id of the brokers' cluster. */
+    /**
+ * Returns the file that holds the Kafka cluster id.
+ */
     public Path clusterId() {
         return root.resolve("cluster-id");
     }
@@ -130,7 +146,9 @@ public final class DevFolder implements AutoCloseable {
         return root.resolve("state").resolve(role);
     }
 
-    /** The projection's own PostgreSQL. */
+    /**
+ * Returns the directory of the embedded PostgreSQL server.
+ */
     Path database() {
         return root.resolve("postgres");
     }
@@ -139,7 +157,9 @@ public final class DevFolder implements AutoCloseable {
         return root.resolve(PKI);
     }
 
-    /** The master key of a folder's cluster. */
+    /**
+ * Returns the master key file of the cluster in a directory.
+ */
     public static Path keyFile(Path root) {
         return root.resolve("keys").resolve("master.key");
     }
@@ -179,7 +199,7 @@ public final class DevFolder implements AutoCloseable {
         try {
             return channel.tryLock();
         } catch (OverlappingFileLockException e) {
-            return null; // this process has it
+            return null; // This process already holds the lock.
         }
     }
 

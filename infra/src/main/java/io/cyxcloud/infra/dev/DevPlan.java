@@ -16,7 +16,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a development cluster consists of: each role with its configuration. */
+/**
+ * Derives the roles of a development cluster and the configuration of each.
+ */
 final class DevPlan {
     private static final String ORIGIN = "dev";
     private static final int RACKS_PER_DATACENTER = 2;
@@ -24,16 +26,24 @@ final class DevPlan {
     /** The default of {@code node.diskFreeMin}. */
     private static final long NODE_FREE_BYTES_MIN = 64L << 20;
 
-    /** Less than foreign brokers would take. */
+    /**
+ * Shorter than the minimum that external brokers accept.
+ */
     private static final String SESSION_TIMEOUT = "4s";
 
-    /** Of each topic's partitions, where there are as many brokers. */
+    /**
+ * Replication factor, if there are enough brokers.
+ */
     private static final int REPLICAS_MAX = 3;
 
-    /** Less than a gateway alone takes: the nodes share its memory. */
+    /**
+ * Lower than for a standalone gateway, because the nodes share its memory.
+ */
     private static final String BYTES_IN_FLIGHT = "128MiB";
 
-    /** Nodes that keep the log, too, each in another datacenter. */
+    /**
+ * Number of nodes that keep a copy of the log, each in a different datacenter.
+ */
     private static final int LOG_COPIES = 3;
 
     private static final String LOG_COPY_MAX = "1GiB";
@@ -63,7 +73,9 @@ final class DevPlan {
                         .set("metrics.targetFile", folder.metricsTarget("dev").toString(), ORIGIN);
     }
 
-    /** The configuration that all roles share. */
+    /**
+ * Returns the configuration that all roles share.
+ */
     CyxConfig shared() {
         return base.load();
     }
@@ -122,7 +134,9 @@ final class DevPlan {
         return List.copyOf(gateways);
     }
 
-    /** broker, broker-2 and so on. */
+    /**
+ * Returns a role's name: broker, broker-2 and so on.
+ */
     static String name(RoleKind kind, int index) {
         return index == 0 ? kind.command() : kind.command() + "-" + (index + 1);
     }
@@ -156,7 +170,9 @@ final class DevPlan {
         return new RoleSpec(name, RoleKind.REPAIR, certified(base.copy(), PeerRole.REPAIR, name));
     }
 
-    /** The console asks metadata as operators do. */
+    /**
+ * Returns the console role, which queries metadata with an operator certificate.
+ */
     RoleSpec console() throws IOException {
         String name = RoleKind.CONSOLE.command();
         ConfigLoader config =
@@ -166,7 +182,9 @@ final class DevPlan {
         return new RoleSpec(name, RoleKind.CONSOLE, certified(config, PeerRole.OPERATOR, name));
     }
 
-    /** Its tables are in the database that is configured, or in one of the cluster's own. */
+    /**
+ * Returns the projection role, which uses the configured database or else the embedded one.
+ */
     RoleSpec projection() {
         return new RoleSpec(
                 RoleKind.PROJECTION.command(),
@@ -178,7 +196,9 @@ final class DevPlan {
         return new RoleSpec(RoleKind.NOTIFICATIONS.command(), RoleKind.NOTIFICATIONS, base.copy());
     }
 
-    /** The storage nodes: 14 are 4/4/3/3 over four datacenters, two racks each. */
+    /**
+ * Returns the storage nodes. Fourteen are split 4/4/3/3 over four datacenters with two racks each.
+ */
     List<RoleSpec> nodes() throws IOException {
         List<RoleSpec> nodes = new ArrayList<>();
         long diskBytes = Files.getFileStore(folder.root()).getTotalSpace();

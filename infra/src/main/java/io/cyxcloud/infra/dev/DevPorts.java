@@ -22,9 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The ports of a development cluster on 127.0.0.1. Those that the configuration leaves open are
- * chosen once and kept in {@code dev.yaml}, because brokers' and nodes' addresses are in the log.
- * The configuration names the port of the first of each kind.
+ * The ports of a development cluster on 127.0.0.1. Ports that are not configured are chosen once and saved in {@code dev.yaml}, because the log records the addresses of brokers and nodes. The configuration sets the port of the first role of each kind.
  */
 public record DevPorts(
         List<Integer> gateways,
@@ -36,12 +34,16 @@ public record DevPorts(
         int database) {
     private static final String FILE = "dev.yaml";
 
-    /** PostgreSQL's. */
+    /**
+ * PostgreSQL's default port.
+ */
     private static final int DATABASE = 5_432;
 
     private static final ObjectMapper YAML = new ObjectMapper(new YAMLFactory());
 
-    /** How many of each kind there are. */
+    /**
+ * The number of roles of each kind.
+ */
     record Counts(int gateways, int brokers, int placements, int nodes) {
         static Counts of(CyxConfig.Dev dev) {
             return new Counts(dev.gateways(), dev.brokers(), dev.placements(), dev.nodes());
@@ -56,27 +58,37 @@ public record DevPorts(
         nodes = List.copyOf(nodes);
     }
 
-    /** Of the first gateway. */
+    /**
+ * Returns the first gateway's port.
+ */
     public int gateway() {
         return gateways.getFirst();
     }
 
-    /** Of the first broker. */
+    /**
+ * Returns the first broker's port.
+ */
     public int broker() {
         return brokers.getFirst();
     }
 
-    /** Addresses of all brokers, as clients take them. */
+    /**
+ * Returns the comma-separated addresses of all brokers.
+ */
     public String bootstrapServers() {
         return addresses(brokers);
     }
 
-    /** Addresses of all query servers. */
+    /**
+ * Returns the comma-separated addresses of all query servers.
+ */
     public String queryServers() {
         return addresses(placements);
     }
 
-    /** The ports that a folder's cluster had when it last started; empty when there is none. */
+    /**
+ * Returns the ports saved by the last start in a directory, or empty if there was none.
+ */
     public static Optional<DevPorts> read(Path root) {
         Path file = root.resolve(FILE);
         if (!Files.exists(file)) {
@@ -99,11 +111,10 @@ public record DevPorts(
     }
 
     /**
-     * The ports for this start: what the configuration names, what was kept, or free ones.
-     *
-     * <p>Node ports that are in use on the very first start give way to free ones; every other port
-     * that is in use is refused.
-     */
+ * Assigns the ports for this start: configured ports first, then saved ports, then free ones.
+ * 
+ * <p>On the first start, node ports that are in use are replaced by free ones. Any other port that is in use is an error.
+ */
     static DevPorts settle(CyxConfig config, Path root, Counts counts) {
         Optional<DevPorts> kept = read(root);
         if (kept.isPresent() && kept.get().brokers().size() != counts.brokers()) {
@@ -159,7 +170,9 @@ public record DevPorts(
                 gateways, brokers, controllers, placements, nodes, newConsole, newDatabase);
     }
 
-    /** Nobody but people need to find it again: a port that is in use gives way. */
+    /**
+ * Returns the first available preferred port, or any free port. For ports that only users need to know.
+ */
     private static int replaceable(Set<Integer> taken, int... preferred) {
         for (int wanted : preferred) {
             if (wanted != 0 && !taken.contains(wanted) && isFree(wanted)) {
@@ -169,7 +182,9 @@ public record DevPorts(
         return free(taken);
     }
 
-    /** Refuses ports that something else listens on. */
+    /**
+ * Throws if another process listens on one of the ports.
+ */
     void requireFree() {
         gateways.forEach(port -> requireFree("gateway.port", port));
         brokers.forEach(port -> requireFree("broker.port", port));
@@ -178,7 +193,9 @@ public record DevPorts(
         nodes.forEach(port -> requireFree("a storage node's port (dev.nodePort)", port));
     }
 
-    /** Keeps them for the next start. */
+    /**
+ * Saves the ports for the next start.
+ */
     void write(Path root) {
         if (read(root).equals(Optional.of(this))) {
             return; // a full disk must not prevent a restart
@@ -210,7 +227,9 @@ public record DevPorts(
         }
     }
 
-    /** One number, as it was before there were several of a kind, or a list. */
+    /**
+ * Reads a list of ports, or a single number as earlier versions wrote it.
+ */
     private static List<Integer> read(JsonNode ports, String kind) {
         JsonNode kept = ports.path(kind);
         List<Integer> read = new ArrayList<>();
@@ -240,8 +259,7 @@ public record DevPorts(
     private static void requireFree(String key, int port) {
         if (!isFree(port)) {
             throw new OperatorException(
-                    "port %d is in use: stop what listens there, or set %s to another"
-                            .formatted(port, key));
+                    "port %d is in use: stop the process that listens on it, or change %s".formatted(port, key));
         }
     }
 

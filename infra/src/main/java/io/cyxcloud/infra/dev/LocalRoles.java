@@ -14,8 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Roles that share this process. They stop in the reverse order of their kinds, those of one kind
- * side by side. Thread-safe.
+ * The roles that run in this process. They stop in reverse order of kind; roles of the same kind stop in parallel. Thread-safe.
  */
 final class LocalRoles implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalRoles.class);
@@ -35,7 +34,9 @@ final class LocalRoles implements AutoCloseable {
         this.metrics = metrics;
     }
 
-    /** Roles that will be started: until they are, the process is not ready. */
+    /**
+ * Registers roles that will be started. The process is not ready until they have started.
+ */
     synchronized void expect(List<String> names) {
         if (!names.isEmpty()) {
             ProcessMonitor opened = monitor();
@@ -43,7 +44,9 @@ final class LocalRoles implements AutoCloseable {
         }
     }
 
-    /** Starts a role, and returns when it works. */
+    /**
+ * Starts a role and returns once it is running.
+ */
     void start(RoleSpec spec) throws Exception {
         CyxConfig config = spec.config().load();
         AutoCloseable role = spec.kind().start(config, context(config));
@@ -52,14 +55,16 @@ final class LocalRoles implements AutoCloseable {
         }
     }
 
-    /** Stops a role that runs. */
+    /**
+ * Stops a running role.
+ */
     void stop(String name) throws Exception {
         Running role;
         synchronized (this) {
             role = running.remove(name);
         }
         if (role == null) {
-            throw new IllegalStateException(name + " does not run");
+            throw new IllegalStateException(name + " is not running");
         }
         role.role().close();
     }
@@ -112,7 +117,7 @@ final class LocalRoles implements AutoCloseable {
         try {
             role.close();
         } catch (Exception e) {
-            LOG.warn("stopping {}", role, e);
+            LOG.warn("failed to stop {}", role, e);
         }
     }
 

@@ -5,8 +5,7 @@ import io.cyxcloud.infra.roles.RoleKind;
 
 /**
  * One role of a development cluster.
- *
- * @param name unique in the cluster: of a node, its node id; otherwise its kind
- * @param config everything it reads
+ * @param name unique in the cluster: the node id for a node, otherwise derived from the kind
+ * @param config the role's complete configuration
  */
 record RoleSpec(String name, RoleKind kind, ConfigLoader config) {}

@@ -24,8 +24,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * The brokers, the topics, and whether the log takes records at our time: it appends some commands
- * that say nothing but the time, as metadata does. Blocking.
+ * Checks the brokers, the topics, that the log accepts writes, and that the brokers' clocks match the local clock. It appends idle ticks, as metadata does. Blocking.
  */
 public final class BrokerChecks {
     static final Duration CLOCKS_APART_MAX = Duration.ofMillis(500);
@@ -43,12 +42,14 @@ public final class BrokerChecks {
         this.kafka = BrokerLink.access(config);
     }
 
-    /** Whether a broker answers comes first; without one that is all. */
+    /**
+ * Runs the checks. The first diagnosis is broker connectivity; if that fails, it is the only one.
+ */
     public List<Diagnosis> run() throws InterruptedException {
         List<Diagnosis> found = new ArrayList<>();
         try (Admin admin = admin()) {
             int brokers = AdminAnswers.get(admin.describeCluster().nodes()).size();
-            found.add(Diagnosis.ok("brokers", brokers + " answer at " + kafka.bootstrapServers()));
+            found.add(Diagnosis.ok("brokers", brokers + " reachable at " + kafka.bootstrapServers()));
             List<Diagnosis> topics = TopicChecks.run(admin);
             found.addAll(topics);
             if (topics.stream().noneMatch(one -> one.grade() == Grade.PROBLEM)) {
@@ -60,10 +61,8 @@ public final class BrokerChecks {
             found.add(
                     Diagnosis.problem(
                             "brokers",
-                            "no answer from %s: %s"
-                                    .formatted(kafka.bootstrapServers(), e.getMessage()),
-                            "start it ('cyxcloud broker', 'cyxcloud dev'), or correct"
-                                    + " kafka.bootstrapServers"));
+                            "no response from %s: %s".formatted(kafka.bootstrapServers(), e.getMessage()),
+                            "start a broker ('cyxcloud broker', 'cyxcloud dev'), or correct kafka.bootstrapServers"));
         }
         return found;
     }
@@ -80,7 +79,9 @@ public final class BrokerChecks {
                                 ANSWER_MAX_MS)));
     }
 
-    /** Each partition's leader stamps these commands by its own clock: one for each leader. */
+    /**
+ * Appends one command per partition leader, because each leader timestamps records with its own clock.
+ */
     private Diagnosis clocks(Admin admin) throws InterruptedException {
         String topic = Topics.OBJECT_COMMANDS.name();
         Map<Integer, Integer> partitionByLeader = new TreeMap<>();
@@ -99,8 +100,8 @@ public final class BrokerChecks {
         } catch (ExecutionException | LogUnavailableException e) {
             return Diagnosis.problem(
                     "log",
-                    "it takes no records: " + e.getMessage(),
-                    "see that enough brokers are up (min.insync.replicas) and have room");
+                    "cannot append records: " + e.getMessage(),
+                    "check that enough brokers are up (min.insync.replicas) and have free disk space");
         }
     }
 
@@ -116,18 +117,19 @@ public final class BrokerChecks {
         return apart(beforeMs, stampedMs, afterMs);
     }
 
-    /** How far a time lies outside of a span. */
+    /**
+ * Returns how far a timestamp lies outside an interval, in ms.
+ */
     static long apart(long beforeMs, long stampedMs, long afterMs) {
         return Math.max(0, Math.max(beforeMs - stampedMs, stampedMs - afterMs));
     }
 
     static Diagnosis clocks(long apartMs) {
         return apartMs <= CLOCKS_APART_MAX.toMillis()
-                ? Diagnosis.ok("clocks", "the log takes records, and its time is ours")
+                ? Diagnosis.ok("clocks", "the log accepts records, and the brokers' clocks match this machine's")
                 : Diagnosis.warning(
                         "clocks",
-                        "the brokers' time is %,d ms from this machine's".formatted(apartMs),
-                        "keep all machines in step (chrony, systemd-timesyncd): leases and"
-                                + " histories are measured by it");
+                        "the brokers' clocks differ from this machine's by %,d ms".formatted(apartMs),
+                        "synchronize the clocks of all machines (chrony, systemd-timesyncd): leases and history depend on them");
     }
 }

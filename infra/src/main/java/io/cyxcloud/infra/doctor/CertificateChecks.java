@@ -14,7 +14,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** How long certificates hold: those of the configuration, and what lies beside them. */
+/**
+ * Checks the expiry of the configured certificates and of those in the CA's directory.
+ */
 public final class CertificateChecks {
     static final Duration LEFT_MIN = Duration.ofDays(30);
 
@@ -43,22 +45,22 @@ public final class CertificateChecks {
                         Diagnosis.problem(
                                 "certificates",
                                 file + " cannot be read",
-                                "'cyxcloud pki issue' makes one; tls.* and gateway.tls* name it"));
+                                "create it with 'cyxcloud pki issue', or correct tls.* or gateway.tls*"));
             }
         }
         return found.isEmpty()
                 ? List.of(
                         Diagnosis.ok(
                                 "certificates",
-                                files.size() + " are valid, the first ends at " + first))
+                                files.size() + " are valid, the first expires at " + first))
                 : List.copyOf(found);
     }
 
     static Diagnosis ending(Path file, Instant end, Instant now) {
-        String advice = "'cyxcloud pki issue' makes a new one; running processes follow the file";
+        String advice = "issue a new one with 'cyxcloud pki issue'; running processes reload the file";
         return end.isBefore(now)
-                ? Diagnosis.problem("certificates", file + " ended at " + end, advice)
-                : Diagnosis.warning("certificates", file + " ends at " + end, advice);
+                ? Diagnosis.problem("certificates", file + " expired at " + end, advice)
+                : Diagnosis.warning("certificates", file + " expires at " + end, advice);
     }
 
     private static List<Path> beside(Path authority) {
@@ -69,7 +71,7 @@ public final class CertificateChecks {
         try (Stream<Path> files = Files.list(folder)) {
             return files.filter(file -> file.toString().endsWith(".crt")).toList();
         } catch (IOException e) {
-            return List.of(); // the ones that are named are looked at all the same
+            return List.of(); // The configured certificates are still checked.
         }
     }
 }

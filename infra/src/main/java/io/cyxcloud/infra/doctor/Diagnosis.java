@@ -1,12 +1,13 @@
 package io.cyxcloud.infra.doctor;
 
 /**
- * What was found of one thing.
- *
- * @param advice what to do; empty when all is well
+ * The result of one check.
+ * @param advice the suggested fix; empty if the check passed
  */
 public record Diagnosis(Grade grade, String subject, String finding, String advice) {
-    /** How bad it is. */
+    /**
+ * The severity of a finding.
+ */
     public enum Grade {
         OK,
         WARNING,

@@ -68,11 +68,10 @@ public final class DurabilityCheck {
     }
 
     /**
-     * A topic without a value of its own follows the default of each broker that holds a replica.
-     *
-     * @param byTopic {@code flush.messages} by topic name
-     * @param byBroker {@code log.flush.interval.messages} by broker id
-     */
+ * Evaluates the flush settings. A topic without an override inherits the default of each broker that holds a replica.
+ * @param byTopic {@code flush.messages} by topic name
+ * @param byBroker {@code log.flush.interval.messages} by broker id
+ */
     static Diagnosis judge(Map<String, ConfigEntry> byTopic, Map<String, ConfigEntry> byBroker) {
         TreeSet<String> brokers = new TreeSet<>();
         byBroker.forEach((id, entry) -> {
@@ -122,7 +121,9 @@ public final class DurabilityCheck {
                                 names.size() - NAMES_SHOWN_MAX);
     }
 
-    /** One setting by resource name. A setting that a broker does not report counts as unset. */
+    /**
+ * Reads one setting, by resource name. A setting that a broker does not report counts as unset.
+ */
     private static Map<String, ConfigEntry> read(
             Admin admin, ConfigResource.Type type, List<String> names, String setting)
             throws InterruptedException {

@@ -14,9 +14,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Java, limits and disks of this machine. */
+/**
+ * Checks this machine's Java version, open file limit and disks.
+ */
 public final class MachineChecks {
-    /** A gateway under load has thousands of connections, a broker as many segments. */
+    /**
+ * A loaded gateway has thousands of connections, and a broker has as many segment files.
+ */
     static final long OPEN_FILES_MIN = 16_384;
 
     private static final long FREE_BYTES_MIN = 1L << 30;
@@ -26,10 +30,9 @@ public final class MachineChecks {
     private MachineChecks() {}
 
     /**
-     * Looks.
-     *
-     * @param folders of data; those that do not exist are passed over
-     */
+ * Runs the checks.
+ * @param folders data directories; those that do not exist are skipped
+ */
     public static List<Diagnosis> run(List<Path> folders) {
         List<Diagnosis> found = new ArrayList<>();
         found.add(java());
@@ -41,7 +44,9 @@ public final class MachineChecks {
         return found;
     }
 
-    /** The folders of every role that a configuration names. */
+    /**
+ * Returns the data directories of all roles in a configuration.
+ */
     public static List<Path> folders(CyxConfig config) {
         return Stream.concat(
                         Stream.of(
@@ -58,14 +63,13 @@ public final class MachineChecks {
     }
 
     static Diagnosis openFiles(long max) {
-        String finding = String.format(Locale.ROOT, "%,d at once", max);
+        String finding = String.format(Locale.ROOT, "limit is %,d", max);
         return max >= OPEN_FILES_MIN
                 ? Diagnosis.ok("open files", finding)
                 : Diagnosis.warning(
                         "open files",
                         finding,
-                        "allow 65536: 'ulimit -Hn', LimitNOFILE= of a systemd unit, or"
-                                + " /etc/security/limits.conf");
+                        "raise the limit to 65536: 'ulimit -Hn', LimitNOFILE= in a systemd unit, or /etc/security/limits.conf");
     }
 
     private static List<Diagnosis> disks(List<Path> folders) {
@@ -93,8 +97,8 @@ public final class MachineChecks {
     private static Diagnosis unreadable(Path folder, IOException failure) {
         return Diagnosis.problem(
                 "disk",
-                folder + " cannot be looked at: " + failure.getMessage(),
-                "see that its disk is mounted and sound");
+                folder + " is not accessible: " + failure.getMessage(),
+                "check that its disk is mounted and healthy");
     }
 
     static Diagnosis disk(Path folder, long freeBytes, long totalBytes) {
@@ -105,7 +109,7 @@ public final class MachineChecks {
                         folder,
                         freeBytes / GIB,
                         totalBytes / GIB);
-        String advice = "make room, or add nodes and brokers with disks of their own";
+        String advice = "free disk space, or add nodes and brokers with their own disks";
         if (freeBytes < FREE_BYTES_MIN) {
             return Diagnosis.problem("disk", finding, advice);
         }

@@ -9,15 +9,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The ports of a development cluster: all of them listen, or none. */
+/**
+ * Checks that a development cluster's ports are all open if it is running, and all free otherwise.
+ */
 public final class PortChecks {
     private PortChecks() {}
 
     /**
-     * Looks.
-     *
-     * @param runs whether the cluster's broker answers
-     */
+ * Runs the check.
+ * @param runs whether the cluster's broker is reachable
+ */
     public static List<Diagnosis> run(DevPorts ports, boolean runs) {
         Map<Integer, String> names = new LinkedHashMap<>();
         ports.gateways().forEach(port -> names.put(port, "gateway.port"));
@@ -34,7 +35,7 @@ public final class PortChecks {
                         Diagnosis.ok(
                                 "ports",
                                 names.size()
-                                        + (runs ? " are listened on" : " are free to listen on")))
+                                        + (runs ? " are listening" : " are free")))
                 : List.copyOf(found);
     }
 
@@ -43,11 +44,11 @@ public final class PortChecks {
                 ? Diagnosis.problem(
                         "ports",
                         "nothing listens on %d (%s)".formatted(port, setting),
-                        "look into the log of 'cyxcloud dev', and start it again")
+                        "check the log of 'cyxcloud dev' and restart it")
                 : Diagnosis.problem(
                         "ports",
                         "%d (%s) is in use by another program".formatted(port, setting),
-                        "stop that one, or set %s to another port".formatted(setting));
+                        "stop that program, or set %s to another port".formatted(setting));
     }
 
     private static boolean listens(int port) {

@@ -16,11 +16,15 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** The topics, their replicas and their settings. Blocking. */
+/**
+ * Checks the topics, their replicas and their settings. Blocking.
+ */
 final class TopicChecks {
     private static final List<String> NAMES = Topics.ALL.stream().map(Topic::name).toList();
 
-    /** Records are lost by these. */
+    /**
+ * Settings for which a wrong value loses records.
+ */
     private static final Set<String> GRAVE =
             Set.of("retention.ms", "retention.bytes", "cleanup.policy");
 
@@ -32,8 +36,8 @@ final class TopicChecks {
             return List.of(
                     Diagnosis.problem(
                             "topics",
-                            "an import of the log goes on, or was cut off",
-                            "if none runs: " + TopicDefinition.BEGIN_ANEW));
+                            "a log import is running or was interrupted",
+                            "if no import is running: " + TopicDefinition.BEGIN_ANEW));
         }
         List<String> missing = NAMES.stream().filter(name -> !there.contains(name)).toList();
         if (!missing.isEmpty()) {
@@ -41,12 +45,12 @@ final class TopicChecks {
                     Diagnosis.problem(
                             "topics",
                             missing.size() + " are missing: " + String.join(", ", missing),
-                            "'cyxcloud topics create' makes them"));
+                            "create them with 'cyxcloud topics create'"));
         }
         List<Diagnosis> found = found(admin);
         return found.isEmpty()
                 ? List.of(
-                        Diagnosis.ok("topics", NAMES.size() + " are there, set as they should be"))
+                        Diagnosis.ok("topics", NAMES.size() + " exist with the expected settings"))
                 : found;
     }
 
@@ -87,11 +91,7 @@ final class TopicChecks {
                 found.add(
                         Diagnosis.warning(
                                 "topics",
-                                "%s has %d of %d replicas in step"
-                                        .formatted(
-                                                name,
-                                                partition.isr().size(),
-                                                partition.replicas().size()),
+                                "%s has %d of %d replicas in sync".formatted(name, partition.isr().size(), partition.replicas().size()),
                                 "start the brokers that are down, or wait until they have caught"
                                         + " up"));
             }
@@ -99,7 +99,9 @@ final class TopicChecks {
         return found;
     }
 
-    /** Compared with what a new topic with as many replicas would have. */
+    /**
+ * Compares a topic's settings with those of a new topic with the same replication factor.
+ */
     static List<Diagnosis> settings(Topic<?> topic, int replicas, Config set) {
         List<Diagnosis> found = new ArrayList<>();
         TopicDefinition.settings(topic, replicas)

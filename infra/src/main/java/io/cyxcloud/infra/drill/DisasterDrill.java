@@ -36,14 +36,15 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Writes through S3, exports the log, destroys brokers and all state, and brings the cluster back
- * from the export and what its nodes have. Blocking, for one thread.
+ * Writes objects through S3, exports the log, destroys the brokers and all state stores, and recovers the cluster from the export and the nodes' shards. Blocking; not thread-safe.
  */
 public final class DisasterDrill {
     private static final String BUCKET = "drill";
     private static final int LATE_OBJECTS = 3;
 
-    /** What a disaster leaves: shards, keys, certificates, and the ports. */
+    /**
+ * Files that survive the disaster: shards, keys, certificates and ports.
+ */
     private static final List<String> KEPT =
             List.of("nodes", "keys", "pki", "credentials", "dev.yaml", "lock", "logs");
 
@@ -55,13 +56,12 @@ public final class DisasterDrill {
     private final Consumer<String> says;
 
     /**
-     * Prepares one.
-     *
-     * @param settings of the cluster
-     * @param scratch a new folder
-     * @param objectCount objects to write before the disaster
-     * @param says takes what goes on, a line at a time
-     */
+ * Creates a drill.
+ * @param settings the cluster's configuration
+ * @param scratch a new directory
+ * @param objectCount objects to write before the disaster
+ * @param says receives progress messages, one line at a time
+ */
     public DisasterDrill(
             ConfigLoader settings,
             Path scratch,
@@ -76,11 +76,15 @@ public final class DisasterDrill {
         this.says = says;
     }
 
-    /** What is there before the disaster. */
+    /**
+ * The cluster's contents before the disaster.
+ */
     private record Before(
             DrillObjects objects, DrillObjects late, Cut exported, List<PartitionDigest> digests) {}
 
-    /** Does it all. */
+    /**
+ * Runs the drill.
+ */
     public DrillReport run() throws Exception {
         says.accept("starting a cluster in " + data);
         Before before;
@@ -93,7 +97,7 @@ public final class DisasterDrill {
         }
         destroy();
         DrillReport.Salvaged salvaged = salvage(before);
-        says.accept("brokers and state are gone; what is left: " + String.join(", ", KEPT));
+        says.accept("destroyed the brokers and state stores; kept: " + String.join(", ", KEPT));
         long beganNs = System.nanoTime();
         try (DevCluster cluster = DevCluster.prepare(settings, says);
                 S3Bucket bucket = bucket(cluster)) {
@@ -105,7 +109,7 @@ public final class DisasterDrill {
             cluster.start();
             var _ = bucket.get(before.objects().first());
             final long startedMs = sinceMs(startNs);
-            says.accept("everything runs after %d ms more; reading all".formatted(startedMs));
+            says.accept("all roles started after another %d ms; reading all objects".formatted(startedMs));
             List<String> lost = before.late().wrong(bucket::get);
             exportAgain(cluster);
             return new DrillReport(
@@ -142,7 +146,9 @@ public final class DisasterDrill {
         return new Before(objects, late, exported, digests);
     }
 
-    /** From the nodes' disks alone, as if there were no export. */
+    /**
+ * Recovers the objects from the nodes' disks alone, as if there were no export.
+ */
     private DrillReport.Salvaged salvage(Before before) throws IOException, InterruptedException {
         Path folder = scratch.resolve("salvaged");
         KeyRing keys = FileKeyProvider.open(DevFolder.keyFile(data));
@@ -162,7 +168,9 @@ public final class DisasterDrill {
         return Files.exists(file) ? Optional.of(Files.readAllBytes(file)) : Optional.empty();
     }
 
-    /** The new brokers' log goes to a new place. */
+    /**
+ * Exports the new brokers' log to a new location.
+ */
     private void exportAgain(DevCluster cluster) throws IOException, InterruptedException {
         Archive anew = new ArchiveFolder(scratch.resolve("export-after"));
         try (LogExport export = new LogExport(access(cluster), anew, _ -> {})) {
@@ -180,7 +188,9 @@ public final class DisasterDrill {
         }
     }
 
-    /** Of all tables; the log may go on meanwhile. */
+    /**
+ * Replays all tables and returns their digests. The log may grow in the meantime.
+ */
     private List<PartitionDigest> replay(DevCluster cluster, ReplayEnd end, String name)
             throws IOException, InterruptedException {
         CyxConfig config = config(cluster);

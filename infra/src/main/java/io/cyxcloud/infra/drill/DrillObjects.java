@@ -12,18 +12,21 @@ import java.util.Random;
 import java.util.SequencedMap;
 
 /**
- * Objects whose bytes follow from their keys and how often they were written, so that they can be
- * checked without being kept. For one thread.
+ * Test objects with deterministic contents, which can be verified without keeping their bytes. Not thread-safe.
  */
 final class DrillObjects {
-    /** In the log, in one shard a node, in several chunks. */
+    /**
+ * Sizes that cover inline, single-chunk and multi-chunk objects.
+ */
     private static final int[] SIZES = {1_000, 100_000, 20_000, 1_000_000, 5_000_000};
 
     private record Written(int sizeBytes, long seed) {}
 
     private final SequencedMap<String, Written> written = new LinkedHashMap<>();
 
-    /** Writes so many; every seventh is written twice. */
+    /**
+ * Writes {@code count} objects and overwrites every seventh.
+ */
     void write(S3Bucket bucket, String prefix, int count) throws IOException, InterruptedException {
         for (int i = 0; i < count; i++) {
             String key = prefix + "/object " + i;
@@ -35,7 +38,9 @@ final class DrillObjects {
         }
     }
 
-    /** The key that was written first. */
+    /**
+ * Returns the key that was written first.
+ */
     String first() {
         return written.firstEntry().getKey();
     }
@@ -48,12 +53,16 @@ final class DrillObjects {
         return written.values().stream().mapToLong(Written::sizeBytes).sum();
     }
 
-    /** Where objects are read. */
+    /**
+ * A source from which objects are read back.
+ */
     interface Copy {
         Optional<byte[]> get(String key) throws IOException, InterruptedException;
     }
 
-    /** The keys of those that are missing or have other bytes. */
+    /**
+ * Returns the keys of the objects that are missing or have different bytes.
+ */
     List<String> wrong(Copy copy) throws IOException, InterruptedException {
         List<String> wrong = new ArrayList<>();
         for (Map.Entry<String, Written> one : written.entrySet()) {

@@ -5,19 +5,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a drill has come to.
- *
- * @param objectCount objects of before the last export
- * @param objectBytes their bytes
- * @param recordCount records of the log that were imported
- * @param wrongObjects those that did not come back as they were
- * @param lateObjectCount objects written behind the last export
- * @param lateObjectsBack how many of these came back; more than none would be a wonder
- * @param differences partitions whose rows are not what they were
- * @param salvaged what came back without the log and the export
- * @param recoveryPointMs from the last export to the disaster: what was written then is lost
- * @param importMs until new brokers had the log
- * @param startMs from there until every role served and an object was read
+ * The result of a disaster recovery drill.
+ * @param objectCount objects written before the last export
+ * @param objectBytes their total size
+ * @param recordCount log records that were imported
+ * @param wrongObjects keys of objects that were not recovered intact
+ * @param lateObjectCount objects written after the last export
+ * @param lateObjectsBack how many of those were recovered; expected to be 0
+ * @param differences partitions whose rows differ from before the disaster
+ * @param salvaged the result of recovery without the log or the export
+ * @param recoveryPointMs time from the last export to the disaster; writes in this window are lost
+ * @param importMs time until the new brokers had the log
+ * @param startMs additional time until every role was serving and an object was read
  */
 public record DrillReport(
         int objectCount,
@@ -32,11 +31,10 @@ public record DrillReport(
         long importMs,
         long startMs) {
     /**
-     * Objects from the nodes' disks alone.
-     *
-     * @param objectCount all that were written, before and behind the last export
-     * @param wrong keys of those that did not come back as they were
-     */
+ * The result of salvaging objects from the nodes' disks alone.
+ * @param objectCount all objects written, before and after the last export
+ * @param wrong keys of objects that were not recovered intact
+ */
     public record Salvaged(int objectCount, List<String> wrong) {
         public Salvaged {
             wrong = List.copyOf(wrong);
@@ -48,20 +46,23 @@ public record DrillReport(
         differences = List.copyOf(differences);
     }
 
-    /** Whether all is back that the export had, and everything from the disks alone. */
+    /**
+ * Returns whether the import restored everything exported and the salvage recovered every object.
+ */
     public boolean isWhole() {
         return wrongObjects.isEmpty() && differences.isEmpty() && salvaged.wrong().isEmpty();
     }
 
-    /** From the disaster on. */
+    /**
+ * Returns the total recovery time.
+ */
     public long recoveryMs() {
         return importMs + startMs;
     }
 
     /**
-     * A line for each partition whose rows differ. Positions are passed over: those of events
-     * change when a log moves.
-     */
+ * Returns one line per partition whose rows differ. Positions are ignored, because event offsets change when a log is imported.
+ */
     static List<String> differences(List<PartitionDigest> before, List<PartitionDigest> after) {
         List<String> lines = new ArrayList<>();
         for (PartitionDigest one : before) {

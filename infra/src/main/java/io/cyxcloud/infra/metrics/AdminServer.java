@@ -16,21 +16,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers {@code /metrics}, {@code /healthz} and {@code /readyz} in plain HTTP. The JDK's own
- * server is enough for a question every few seconds, and costs a process next to nothing.
- * Thread-safe.
+ * Serves {@code /metrics}, {@code /healthz} and {@code /readyz} over plain HTTP. The JDK's built-in server is sufficient for a request every few seconds and has almost no overhead. Thread-safe.
  */
 final class AdminServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
     private static final int BACKLOG = 16;
 
-    /** Answered at once; further ones are told 503. */
+    /**
+ * Further concurrent requests get 503.
+ */
     private static final int REQUESTS_IN_FLIGHT_MAX = 8;
 
     private static final String PLAIN = "text/plain; charset=utf-8";
 
     static {
-        // the server has no other way to be told; nothing else in these processes uses it
+        // The JDK server can only be configured through system properties. Nothing else in these processes uses it.
         System.setProperty("jdk.httpserver.maxConnections", "64");
         System.setProperty("sun.net.httpserver.maxReqTime", "10");
         System.setProperty("sun.net.httpserver.maxRspTime", "30");
@@ -43,11 +43,10 @@ final class AdminServer implements AutoCloseable {
     private final Semaphore room = new Semaphore(REQUESTS_IN_FLIGHT_MAX);
 
     /**
-     * Listens when it returns.
-     *
-     * @param port 0 for a free one
-     * @throws BindException when the address cannot be had
-     */
+ * Starts the server, which is listening when the constructor returns.
+ * @param port 0 selects a free port
+ * @throws BindException if the address cannot be bound
+ */
     AdminServer(String host, int port, Meters meters, Vitals vitals) throws IOException {
         server = HttpServer.create(new InetSocketAddress(host, port), BACKLOG);
         server.setExecutor(threads);
@@ -98,19 +97,19 @@ final class AdminServer implements AutoCloseable {
                             send(exchange, found(question));
                         }
                     } catch (IOException e) {
-                        LOG.debug("{} could not be answered: {}", path, e.toString());
+                        LOG.debug("failed to respond to {}: {}", path, e.toString());
                     }
                 });
     }
 
     private Answer found(Supplier<Answer> question) {
         if (!room.tryAcquire()) {
-            return new Answer(503, PLAIN, "too many questions\n");
+            return new Answer(503, PLAIN, "too many concurrent requests\n");
         }
         try {
             return question.get();
         } catch (RuntimeException e) {
-            LOG.error("a question about this process failed", e);
+            LOG.error("metrics or health request failed", e);
             return new Answer(500, PLAIN, e + "\n");
         } finally {
             room.release();

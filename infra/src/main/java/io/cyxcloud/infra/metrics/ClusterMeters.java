@@ -18,8 +18,7 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The whole cluster, as the process that looks at it for the console sees it. What is not known has
- * no figure, rather than an old one.
+ * Cluster-wide metrics, published by the process that polls the cluster for the console. Unknown values are omitted rather than reported stale.
  */
 public final class ClusterMeters {
     private final MultiGauge chunks;
@@ -32,13 +31,13 @@ public final class ClusterMeters {
     public ClusterMeters(MeterGroup group) {
         group.gauge(
                 "cyxcloud.cluster.state",
-                "0: healthy, 1: degraded, 2: unavailable, as 'cyxcloud status' says",
+                "Cluster state as in 'cyxcloud status'. 0: healthy, 1: degraded, 2: unavailable",
                 Tags.empty(),
                 () -> state.exitStatus());
         this.chunks =
                 group.table(
                         "cyxcloud.cluster.chunks",
-                        "Chunks by storage class, by shards left, and by how they are");
+                        "Chunks by storage class, available shards and state");
         this.nodes = group.table("cyxcloud.cluster.nodes", "Nodes by health");
         this.nodeUsed = group.table("cyxcloud.cluster.node.used.bytes", "Bytes on each node");
         this.nodeCapacity =
@@ -53,12 +52,12 @@ public final class ClusterMeters {
         gauge(
                 group,
                 "repairs",
-                "Chunks under repair or being moved, as the log says",
+                "Chunks being repaired or moved, according to the log",
                 status -> status.repairs().size());
         gauge(
                 group,
                 "objects",
-                "Objects, current versions",
+                "Number of current object versions",
                 status ->
                         status.stored() == null
                                 ? Double.NaN
@@ -66,14 +65,16 @@ public final class ClusterMeters {
         gauge(
                 group,
                 "stored.bytes",
-                "Bytes of objects, as clients see them",
+                "Logical size of all objects in bytes",
                 status ->
                         status.stored() == null
                                 ? Double.NaN
                                 : (double) status.stored().sizeBytes());
     }
 
-    /** Takes a look. */
+    /**
+ * Updates the metrics from a status poll.
+ */
     public void seen(ClusterStatus status) {
         seen = status;
         state = status.verdict().state();
@@ -89,7 +90,9 @@ public final class ClusterMeters {
         nodeCapacity.register(ofNodes(status, NodeStatus::capacityBytes), true);
     }
 
-    /** The cluster could not be looked at. */
+    /**
+ * Clears the metrics after a failed poll.
+ */
     public void unseen() {
         seen = null;
         state = Verdict.State.UNAVAILABLE;

@@ -5,10 +5,9 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.Function;
 
 /**
- * Meters of one name, one for each combination of labels, made when it first comes up. Thread-safe.
- *
- * @param <K> the labels' values
- * @param <M> the meter
+ * Meters that share a name, one per label combination, each created on first use. Thread-safe.
+ * @param <K> the label values
+ * @param <M> the meter type
  */
 final class Family<K, M> {
     private final ConcurrentMap<K, M> made = new ConcurrentHashMap<>();
@@ -19,7 +18,7 @@ final class Family<K, M> {
     }
 
     M of(K labels) {
-        M meter = made.get(labels); // without the lock that computeIfAbsent may take
+        M meter = made.get(labels); // Try get() first, because computeIfAbsent may take a lock.
         return meter == null ? made.computeIfAbsent(labels, make) : meter;
     }
 }

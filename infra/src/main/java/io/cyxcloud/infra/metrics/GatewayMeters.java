@@ -11,9 +11,13 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import java.util.concurrent.TimeUnit;
 
-/** Counts the requests of a gateway, by operation, outcome and error. */
+/**
+ * Records a gateway's request metrics by operation, outcome and error code.
+ */
 public final class GatewayMeters implements RequestListener {
-    /** Of requests that were refused before it was known what they want. */
+    /**
+ * The label for requests that were rejected before their operation was identified.
+ */
     private static final String NO_OPERATION = "none";
 
     private record Ended(String operation, String outcome) {}
@@ -28,7 +32,7 @@ public final class GatewayMeters implements RequestListener {
                 new Family<>(ended ->
                         group.timer(
                                 "cyxcloud.s3.requests",
-                                "S3 requests, from the head to the last byte of the answer",
+                                "S3 request latency, from the request headers to the last response byte",
                                 Tags.of(
                                         "operation",
                                         ended.operation.isEmpty() ? NO_OPERATION : ended.operation,
@@ -38,49 +42,55 @@ public final class GatewayMeters implements RequestListener {
                 new Family<>(code ->
                         group.counter(
                                 "cyxcloud.s3.errors",
-                                "S3 requests answered with an error",
+                                "S3 error responses, by error code",
                                 Tags.of("code", code)));
-        this.received = group.bytes("cyxcloud.s3.received", "Bytes of requests", Tags.empty());
-        this.sent = group.bytes("cyxcloud.s3.sent", "Bytes of answers", Tags.empty());
+        this.received = group.bytes("cyxcloud.s3.received", "Bytes received in S3 requests", Tags.empty());
+        this.sent = group.bytes("cyxcloud.s3.sent", "Bytes sent in S3 responses", Tags.empty());
         var _ =
                 errors.of(
                         S3Error.SLOW_DOWN
-                                .code()); // of no refusals a rate of 0 is told, not nothing
+                                .code()); // Register the series early so that it reports 0 instead of being absent.
     }
 
-    /** Watches how much of the access log is lost. */
+    /**
+ * Registers the counter of lost access log records.
+ */
     public static void watch(MeterGroup group, AccessLog log) {
         group.total(
                 "cyxcloud.s3.access.records.lost",
-                "Requests that cyx.access-log has no record of",
+                "Access log records that could not be written to cyx.access-log",
                 Tags.empty(),
                 _ -> log.lostCount());
     }
 
-    /** Watches what is in flight in a running gateway; the group is to be closed before it. */
+    /**
+ * Registers the gauges of a running gateway. Close the group before the gateway.
+ */
     public static void watch(MeterGroup group, S3Gateway gateway) {
         group.gauge(
                 "cyxcloud.s3.in.flight",
-                "S3 requests being handled",
+                "S3 requests in flight",
                 Tags.empty(),
                 gateway::requestsInFlight);
         group.gauge(
                 "cyxcloud.s3.in.flight.max",
-                "S3 requests beyond which the answer is SlowDown",
+                "Limit on S3 requests in flight; further requests are rejected with SlowDown",
                 Tags.empty(),
                 gateway::requestsInFlightMax);
         group.gauge(
                 "cyxcloud.s3.connections",
-                "Open connections of S3 clients",
+                "Open S3 client connections",
                 Tags.empty(),
                 gateway::connections);
     }
 
-    /** Watches the memory for chunks that are written or read. */
+    /**
+ * Registers the gauge of free chunk buffer memory.
+ */
     public static void watch(MeterGroup group, DataPath path) {
         group.gauge(
                 "cyxcloud.s3.memory.free.bytes",
-                "What is left of ingest.bytesInFlightMax; without any the answer is SlowDown",
+                "Unused part of ingest.bytesInFlightMax; at 0, requests are rejected with SlowDown",
                 Tags.empty(),
                 path::freeBytes);
     }

@@ -9,9 +9,7 @@ import javax.management.MBeanServer;
 import javax.management.ObjectName;
 
 /**
- * What Kafka's clients measure of themselves, over all clients of this process: of their hundreds
- * of figures those that tell whether the log keeps up. Rates, not totals, as a total would fall
- * when a client ends. Read where the clients publish them, in the platform's MBean server.
+ * Exports the Kafka client metrics that show whether the log keeps up, aggregated over all clients in this process. Values come from the platform MBean server. Rates are used because a total would drop when a client closes.
  */
 final class KafkaMeters {
     private static final String PRODUCERS = "kafka.producer:type=producer-metrics,client-id=*";
@@ -23,52 +21,52 @@ final class KafkaMeters {
     private KafkaMeters() {}
 
     static void bind(MeterGroup group) {
-        sum(group, "producer.records.rate", "Records sent a second", PRODUCERS, "record-send-rate");
+        sum(group, "producer.records.rate", "Records sent per second by all producers", PRODUCERS, "record-send-rate");
         sum(
                 group,
                 "producer.errors.rate",
-                "Records a second that were given up",
+                "Record sends that failed, per second",
                 PRODUCERS,
                 "record-error-rate");
         slowest(
                 group,
                 "producer.latency.seconds",
-                "Mean time until brokers acknowledge, of the slowest client",
+                "Mean broker acknowledgement latency of the slowest producer",
                 PRODUCERS,
                 "request-latency-avg");
         slowest(
                 group,
                 "producer.queue.seconds",
-                "Mean time that records wait to be sent, of the slowest client",
+                "Mean time that records wait in the send buffer of the slowest producer",
                 PRODUCERS,
                 "record-queue-time-avg");
         sum(
                 group,
                 "consumer.records.rate",
-                "Records read a second",
+                "Records consumed per second by all consumers",
                 FETCHERS,
                 "records-consumed-rate");
         gauge(
                 group,
                 "consumer.lag.records",
-                "Records that the slowest consumer is behind on one partition",
+                "Largest consumer lag on any partition, in records",
                 () -> read(FETCHERS, "records-lag-max", Math::max));
         slowest(
                 group,
                 "streams.process.seconds",
-                "Mean time that a record takes in the slowest stream thread",
+                "Mean record processing time of the slowest stream thread",
                 STREAM_THREADS,
                 "process-latency-avg");
         slowest(
                 group,
                 "streams.commit.seconds",
-                "Mean time that a commit takes in the slowest stream thread",
+                "Mean commit time of the slowest stream thread",
                 STREAM_THREADS,
                 "commit-latency-avg");
         sum(
                 group,
                 "streams.threads.failed",
-                "Stream threads that failed since the start",
+                "Stream threads that have failed since startup",
                 STREAMS,
                 "failed-stream-threads");
     }
@@ -78,7 +76,9 @@ final class KafkaMeters {
         gauge(group, name, about, () -> read(beans, attribute, Double::sum));
     }
 
-    /** Of milliseconds. */
+    /**
+ * Registers the maximum of a millisecond attribute, converted to seconds.
+ */
     private static void slowest(
             MeterGroup group, String name, String about, String beans, String attribute) {
         gauge(group, name, about, () -> read(beans, attribute, Math::max) / 1_000);
@@ -88,7 +88,9 @@ final class KafkaMeters {
         group.gauge("cyxcloud.kafka." + name, about, Tags.empty(), value);
     }
 
-    /** Clients that have nothing to say are passed over; 0 when none has. */
+    /**
+ * Aggregates an attribute over all matching clients. Clients without a value count as 0.
+ */
     private static double read(String beans, String attribute, DoubleBinaryOperator together) {
         MBeanServer server = ManagementFactory.getPlatformMBeanServer();
         double all = 0;
@@ -108,7 +110,7 @@ final class KafkaMeters {
                             && Double.isFinite(number.doubleValue())
                     ? number.doubleValue()
                     : 0;
-        } catch (JMException e) { // it has just been closed
+        } catch (JMException e) { // The client has just been closed.
             return 0;
         }
     }

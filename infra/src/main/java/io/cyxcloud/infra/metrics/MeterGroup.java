@@ -17,12 +17,12 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The meters of one role, which go when it stops: another start in the same process makes them
- * anew. Labels have values from closed sets, nodes and partitions at most: never a bucket's or a
- * key's name. Thread-safe.
+ * The meters of one role. Closing the group unregisters them, so the role can restart in the same process. Label values must come from bounded sets, such as nodes or partitions, and never from bucket or key names. Thread-safe.
  */
 public final class MeterGroup implements AutoCloseable {
-    /** From a shard on its disk to a request that is given up: 16 buckets a histogram. */
+    /**
+ * Histogram bounds from a local shard read to a request timeout. With +Inf there are 16 buckets.
+ */
     private static final Duration[] BUCKETS =
             List.of(
                             500,
@@ -55,7 +55,9 @@ public final class MeterGroup implements AutoCloseable {
         this.beforeScrapes = beforeScrapes;
     }
 
-    /** A constant as the value of a label: NOT_OWNER is {@code not_owner}. */
+    /**
+ * Converts an enum constant to a label value, for example NOT_OWNER to {@code not_owner}.
+ */
     static String text(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT);
     }
@@ -64,7 +66,6 @@ public final class MeterGroup implements AutoCloseable {
         return kept(Counter.builder(name).description(about).tags(tags).register(registry));
     }
 
-    /** Of bytes. */
     Counter bytes(String name, String about, Tags tags) {
         return kept(
                 Counter.builder(name)
@@ -93,14 +94,18 @@ public final class MeterGroup implements AutoCloseable {
                         .register(registry));
     }
 
-    /** A gauge whose labels come and go. */
+    /**
+ * Registers a gauge whose label combinations change over time.
+ */
     MultiGauge table(String name, String about) {
         MultiGauge table = MultiGauge.builder(name).description(about).register(registry);
         tables.add(table);
         return table;
     }
 
-    /** A total that something else counts. */
+    /**
+ * Registers a counter whose value is maintained elsewhere.
+ */
     void total(String name, String about, Tags tags, ToDoubleFunction<MeterGroup> value) {
         var _ =
                 kept(
@@ -110,7 +115,9 @@ public final class MeterGroup implements AutoCloseable {
                                 .register(registry));
     }
 
-    /** Something to be done each time before somebody reads; may block for a second. */
+    /**
+ * Registers an action to run before each scrape. The action may block for up to a second.
+ */
     void beforeScrape(Runnable refresh) {
         refreshers.add(refresh);
         beforeScrapes.add(refresh);

@@ -14,9 +14,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The meters of this process, in the text format of Prometheus. Thread-safe. */
+/**
+ * The meter registry of this process, exported in the Prometheus text format. Thread-safe.
+ */
 public final class Meters implements AutoCloseable {
-    /** Of what {@link #scrape} gives. */
+    /**
+ * The content type of the {@link #scrape} output.
+ */
     static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     private static final Logger LOG = LoggerFactory.getLogger(Meters.class);
@@ -26,7 +30,9 @@ public final class Meters implements AutoCloseable {
     private final List<Runnable> beforeScrapes = new CopyOnWriteArrayList<>();
     private final JvmGcMetrics collections = new JvmGcMetrics();
 
-    /** Adds those of the Java machine and of the Kafka clients. */
+    /**
+ * Registers the JVM and Kafka client metrics.
+ */
     void watchProcess() {
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
@@ -38,18 +44,22 @@ public final class Meters implements AutoCloseable {
         KafkaMeters.bind(group());
     }
 
-    /** For the meters of a role, which closes it. */
+    /**
+ * Creates a group for one role's meters. The role must close the group.
+ */
     public MeterGroup group() {
         return new MeterGroup(registry, beforeScrapes);
     }
 
-    /** All, as they are now. */
+    /**
+ * Returns the current values of all meters.
+ */
     String scrape() {
         for (Runnable refresh : beforeScrapes) {
             try {
                 refresh.run();
-            } catch (RuntimeException e) { // the others are told all the same
-                LOG.warn("metrics are not new: {}", e.toString());
+            } catch (RuntimeException e) { // The remaining metrics are still exported.
+                LOG.warn("could not refresh metrics, some values are stale: {}", e.toString());
             }
         }
         return registry.scrape();

@@ -16,7 +16,9 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Counts what a storage node is asked, and reads its disks. */
+/**
+ * Records a storage node's shard operations and disk usage.
+ */
 public final class NodeMeters implements OperationListener {
     private record Ended(ShardOperation operation, @Nullable ShardFailure failure) {}
 
@@ -31,7 +33,7 @@ public final class NodeMeters implements OperationListener {
                 new Family<>(ended ->
                         group.timer(
                                 "cyxcloud.node.operations",
-                                "Shard operations, without the network",
+                                "Shard operation latency, excluding network time",
                                 this.node.and(
                                         "operation",
                                         MeterGroup.text(ended.operation),
@@ -39,27 +41,29 @@ public final class NodeMeters implements OperationListener {
                                         ended.failure == null
                                                 ? "done"
                                                 : MeterGroup.text(ended.failure))));
-        this.written = group.bytes("cyxcloud.node.written", "Bytes of shards stored", this.node);
-        this.read = group.bytes("cyxcloud.node.read", "Bytes of shards read", this.node);
+        this.written = group.bytes("cyxcloud.node.written", "Shard bytes written", this.node);
+        this.read = group.bytes("cyxcloud.node.read", "Shard bytes read", this.node);
     }
 
-    /** Watches disks and network of a running node; the group is to be closed before it. */
+    /**
+ * Registers the disk and network meters of a running node. Close the group before the node.
+ */
     public void watch(MeterGroup group, StorageNode running) {
         gauge(
                 group,
                 "capacity.bytes",
-                "Bytes that it may store",
+                "Storage capacity of the node",
                 () -> running.disks().capacityBytes());
         gauge(
                 group,
                 "used.bytes",
-                "Bytes of its segments, garbage included",
+                "Size of the node's segment files, including garbage",
                 () -> running.disks().usedBytes());
-        gauge(group, "in.flight", "Requests being served", running::requestsInFlight);
+        gauge(group, "in.flight", "Shard requests in flight", running::requestsInFlight);
         gauge(
                 group,
                 "disk.state",
-                "0: every disk is sound, 1: one is not, 2: none can be written",
+                "Disk health: 0 = all disks healthy, 1 = a disk is degraded, 2 = no disk is writable",
                 () ->
                         switch (running.disks().health()) {
                             case EngineHealth.Healthy() -> 0;
@@ -68,7 +72,7 @@ public final class NodeMeters implements OperationListener {
                         });
         group.total(
                 "cyxcloud.node.corrupt.shards",
-                "Shards that scrubbing found corrupt",
+                "Corrupt shards found by scrubbing",
                 node,
                 _ -> running.disks().engines().stream().mapToLong(ShardEngine::corruptCount).sum());
         refusals(group, running, "busy", ServerStats::requestsBusy);
@@ -106,7 +110,7 @@ public final class NodeMeters implements OperationListener {
             ToLongFunction<ServerStats> count) {
         group.total(
                 "cyxcloud.node.refused",
-                "Requests and peers turned away before the disks were asked",
+                "Requests and connections rejected before any disk access, by reason",
                 node.and("reason", reason),
                 _ -> count.applyAsLong(running.stats()));
     }

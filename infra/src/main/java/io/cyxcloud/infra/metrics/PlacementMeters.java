@@ -11,7 +11,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Counts the questions that a metadata instance answers, and reads how far its folds are. */
+/**
+ * Records a metadata instance's query latency and the progress of its folds.
+ */
 public final class PlacementMeters implements QueryListener {
     private static final Duration PROGRESS_MAX = Duration.ofSeconds(1);
 
@@ -24,7 +26,7 @@ public final class PlacementMeters implements QueryListener {
                 new Family<>(answered ->
                         group.timer(
                                 "cyxcloud.metadata.queries",
-                                "Questions to metadata, the wait for the log included",
+                                "Metadata query latency, including the wait for the fold to catch up with the log",
                                 Tags.of(
                                         "question",
                                         answered.question.getSimpleName(),
@@ -33,18 +35,17 @@ public final class PlacementMeters implements QueryListener {
     }
 
     /**
-     * Watches how far each partition of a running instance is folded; the group is to be closed
-     * before it.
-     */
+ * Registers the offset and lag of each partition of a running instance. Close the group before the instance.
+ */
     public static void watch(MeterGroup group, PlacementService service) {
         MultiGauge applied =
                 group.table(
                         "cyxcloud.metadata.applied.offset",
-                        "Last offset folded of each partition that is served here");
+                        "Last applied offset of each partition that this instance serves");
         MultiGauge behind =
                 group.table(
                         "cyxcloud.metadata.behind.records",
-                        "Records that the log has and the partition has not folded");
+                        "Records in the log that the partition has not yet applied");
         group.beforeScrape(() -> {
             List<PartitionProgress> progress = service.progress(PROGRESS_MAX);
             applied.register(

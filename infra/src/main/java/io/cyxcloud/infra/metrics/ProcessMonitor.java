@@ -15,8 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The meters and the vitals of this process, and the port where they are told. It is opened before
- * the roles, so that a process that waits for something says so, and closed after them.
+ * Owns this process's metrics and health checks and the admin port that serves them. It opens before the roles and closes after them, so a process that is still waiting to start can report why.
  */
 public final class ProcessMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessMonitor.class);
@@ -28,18 +27,19 @@ public final class ProcessMonitor implements AutoCloseable {
 
     private ProcessMonitor() {}
 
-    /** Of a command that is over soon. */
+    /**
+ * Creates a monitor that opens no port, for short-lived commands.
+ */
     public static ProcessMonitor silent() {
         return new ProcessMonitor();
     }
 
     /**
-     * Listens where the configuration says.
-     *
-     * @param kind what runs here: a role, or dev
-     * @param usualPort for when none is configured; where it is taken, any free one
-     * @throws OperatorException when the configured address cannot be had
-     */
+ * Starts serving on the configured address.
+ * @param kind the role that this process runs, or {@code dev}
+ * @param usualPort the port to use if none is configured; if it is taken, any free port is used
+ * @throws OperatorException if the configured address cannot be bound
+ */
     public static ProcessMonitor serve(CyxConfig.Metrics config, String kind, int usualPort) {
         ProcessMonitor monitor = new ProcessMonitor();
         try {
@@ -56,8 +56,7 @@ public final class ProcessMonitor implements AutoCloseable {
         } catch (IOException e) {
             monitor.close();
             throw new OperatorException(
-                    "metrics on %s:%d: %s (metrics.host, metrics.port, metrics.targetFile)"
-                            .formatted(config.host(), config.port(), e.getMessage()),
+                    "cannot serve metrics on %s:%d: %s (check metrics.host, metrics.port and metrics.targetFile)".formatted(config.host(), config.port(), e.getMessage()),
                     e);
         }
     }
@@ -76,7 +75,7 @@ public final class ProcessMonitor implements AutoCloseable {
             try {
                 Files.deleteIfExists(targetFile);
             } catch (IOException e) {
-                LOG.warn("{} stays: {}", targetFile, e.toString());
+                LOG.warn("could not delete {}: {}", targetFile, e.toString());
             }
         }
         if (server != null) {
@@ -97,7 +96,9 @@ public final class ProcessMonitor implements AutoCloseable {
         }
     }
 
-    /** In the form that Prometheus reads, as a whole. */
+    /**
+ * Atomically writes a Prometheus file-based service discovery target.
+ */
     private static void tell(Path file, String address, String kind) throws IOException {
         ObjectMapper json = new ObjectMapper();
         ObjectNode group = json.createObjectNode();

@@ -4,19 +4,20 @@ import io.micrometer.core.instrument.Tags;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
-/** Tells how far the tables in PostgreSQL are behind the log. */
+/**
+ * Exports the lag of the PostgreSQL projection.
+ */
 public final class ProjectionMeters {
     private ProjectionMeters() {}
 
     /**
-     * Watches a projection.
-     *
-     * @param behindCount records; nothing when it is not known, which is told as NaN
-     */
+ * Registers the lag gauge.
+ * @param behindCount the lag in records; empty if unknown, which is exported as NaN
+ */
     public static void watch(MeterGroup group, Supplier<OptionalLong> behindCount) {
         group.gauge(
                 "cyxcloud.projection.behind.records",
-                "Records that the log has and the tables have not; NaN when that is not known",
+                "Records in the log that are not yet applied to the PostgreSQL tables; NaN if unknown",
                 Tags.empty(),
                 () -> {
                     OptionalLong known = behindCount.get();

@@ -8,7 +8,9 @@ import io.micrometer.core.instrument.Timer;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Counts what an agent of repair rebuilds and moves. */
+/**
+ * Records the shards that a repair agent rebuilds and moves.
+ */
 public final class RepairMeters implements RepairListener {
     private record Ended(Task task, Result result) {}
 
@@ -20,19 +22,19 @@ public final class RepairMeters implements RepairListener {
     public RepairMeters(MeterGroup group) {
         group.gauge(
                 "cyxcloud.repair.under.way",
-                "Chunks of which this agent rebuilds or moves shards",
+                "Chunks that this agent is currently repairing or moving",
                 Tags.empty(),
                 underWay::get);
         this.chunks =
                 group.timer(
                         "cyxcloud.repair.chunks",
-                        "Chunks that were worked at, whatever came of it",
+                        "Duration of chunk repairs and moves, regardless of outcome",
                         Tags.empty());
         this.shards =
                 new Family<>(ended ->
                         group.counter(
                                 "cyxcloud.repair.shards",
-                                "Shards to be rebuilt or moved, by what came of it",
+                                "Shard rebuilds and moves, by outcome",
                                 Tags.of(
                                         "task",
                                         MeterGroup.text(ended.task),
@@ -42,9 +44,9 @@ public final class RepairMeters implements RepairListener {
                 new Family<>(task ->
                         group.bytes(
                                 "cyxcloud.repair.written",
-                                "Bytes of shards that were rebuilt or moved",
+                                "Shard bytes written by rebuilds and moves",
                                 Tags.of("task", MeterGroup.text(task))));
-        for (Task task : Task.values()) { // a rate of 0 is told, not nothing
+        for (Task task : Task.values()) { // Register the series early so that they report 0 instead of being absent.
             var _ = written.of(task);
             for (Result result : Result.values()) {
                 var _ = shards.of(new Ended(task, result));

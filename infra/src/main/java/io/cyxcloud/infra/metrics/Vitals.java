@@ -12,11 +12,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether this process is alive, and which of its roles can do their work. A role is asked when
- * somebody wants to know, by one thread at a time however often that is. Thread-safe.
+ * Tracks the liveness of this process and the readiness of its roles. Checks run on demand, and concurrent callers share one run of each check. Thread-safe.
  */
 public final class Vitals {
-    /** A role that says nothing for so long is not ready. */
+    /**
+ * A role whose check takes longer than this is not ready.
+ */
     private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
 
     private static final class Check {
@@ -38,35 +39,42 @@ public final class Vitals {
     private final ConcurrentMap<String, Check> checks = new ConcurrentHashMap<>();
     private volatile @Nullable String failure;
 
-    /** A role is to come: until it is watched, the process is not ready. */
+    /**
+ * Declares a role that has yet to start. The process is not ready until the role registers its check.
+ */
     public void expect(String role) {
         checks.put(role, new Check(() -> Optional.of("has not started")));
     }
 
     /**
-     * A role runs.
-     *
-     * @param complaint why it cannot do its work, empty when it can; may block
-     * @return to be closed when it begins to stop
-     */
+ * Registers the readiness check of a running role.
+ * @param complaint returns why the role is not ready, or empty if it is ready; may block
+ * @return a handle to close when the role begins to stop
+ */
     public AutoCloseable watch(String role, Supplier<Optional<String>> complaint) {
         checks.put(role, new Check(complaint));
         return () -> checks.put(role, new Check(() -> Optional.of("has stopped")));
     }
 
-    /** Something has ended by itself that does not come back without a restart. */
+    /**
+ * Marks the process as failed in a way that only a restart can fix.
+ */
     public void fail(String why) {
         failure = why;
     }
 
-    /** Why the process should be started anew. */
+    /**
+ * Returns why the process needs a restart, if it does.
+ */
     Optional<String> failure() {
         return Optional.ofNullable(failure);
     }
 
-    /** What keeps which role from its work; none when all is well. */
+    /**
+ * Returns the reason for each role that is not ready. An empty map means that the process is ready.
+ */
     Map<String, String> complaints() {
-        if (checks.isEmpty()) { // the port is open before the first role is known
+        if (checks.isEmpty()) { // The port opens before the first role is declared.
             return Map.of("process", "has not started");
         }
         Map<String, CompletableFuture<Optional<String>>> asked = new TreeMap<>();
@@ -81,7 +89,7 @@ public final class Vitals {
     private static Optional<String> answer(CompletableFuture<Optional<String>> asked, long endNs) {
         return asked.copy()
                 .completeOnTimeout(
-                        Optional.of("does not answer within " + ANSWER_MAX.toSeconds() + " s"),
+                        Optional.of("did not respond within " + ANSWER_MAX.toSeconds() + " s"),
                         Math.max(0, endNs - System.nanoTime()),
                         TimeUnit.NANOSECONDS)
                 .exceptionally(e -> Optional.of(String.valueOf(e.getMessage())))

@@ -48,16 +48,15 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /**
- * The certificate authority of one cluster, in a folder: {@code ca.crt}, {@code ca.key}, the
- * revocation list {@code ca.crl}, the record {@code issued.tsv} of what it issued, and the pairs.
- * EC P-256, SHA-256. A certificate names its holder as a URI, {@code cyx://ROLE/NAME}, beside the
- * hosts it may answer at. Not thread-safe.
+ * A cluster's certificate authority (EC P-256, SHA-256). Its directory holds {@code ca.crt}, {@code ca.key}, the revocation list {@code ca.crl}, the issuance record {@code issued.tsv}, and the issued certificates and keys. Each certificate names its subject with the URI {@code cyx://ROLE/NAME} and lists the hosts that it is valid for. Not thread-safe.
  */
 public final class ClusterAuthority {
     private static final Duration AUTHORITY_VALID = Duration.ofDays(3650);
     private static final Duration CERTIFICATE_VALID = Duration.ofDays(825);
 
-    /** Clocks of the machines of a cluster may differ. */
+    /**
+ * Certificates are backdated by this much to tolerate clock skew between machines.
+ */
     private static final Duration CLOCK_SKEW_MAX = Duration.ofHours(1);
 
     private static final int SERIAL_BITS = 120;
@@ -79,16 +78,21 @@ public final class ClusterAuthority {
         this.revocations = new Revocations(folder.resolve("ca.crl"), certificate, key, clock);
     }
 
-    /** Opens the authority of a folder, or makes one there. */
+    /**
+ * Opens the authority in a directory, creating it if necessary.
+ */
     public static ClusterAuthority openOrCreate(Path folder, Clock clock) throws IOException {
         return Files.exists(keyFile(folder)) ? open(folder, clock) : create(folder, clock);
     }
 
-    /** Opens the authority of a folder. */
+    /**
+ * Opens an existing authority.
+ * @throws OperatorException if the directory contains none
+ */
     public static ClusterAuthority open(Path folder, Clock clock) throws IOException {
         if (!Files.exists(keyFile(folder))) {
             throw new OperatorException(
-                    folder + " holds no authority: 'cyxcloud pki init' makes one");
+                    folder + " contains no certificate authority; create one with 'cyxcloud pki init'");
         }
         return new ClusterAuthority(
                 folder,
@@ -97,10 +101,13 @@ public final class ClusterAuthority {
                 clock);
     }
 
-    /** Makes an authority; a folder that has one is refused. */
+    /**
+ * Creates an authority.
+ * @throws OperatorException if the directory already contains one
+ */
     public static ClusterAuthority create(Path folder, Clock clock) throws IOException {
         if (Files.exists(keyFile(folder))) {
-            throw new OperatorException(folder + " already holds an authority");
+            throw new OperatorException(folder + " already contains a certificate authority");
         }
         PemFiles.createPrivateFolder(folder);
         try {
@@ -125,7 +132,7 @@ public final class ClusterAuthority {
                     false,
                     new JcaX509ExtensionUtils().createSubjectKeyIdentifier(pair.getPublic()));
             X509Certificate certificate = sign(builder, pair.getPrivate());
-            // the certificate first: a folder with a key is complete
+            // Write the key last, because its presence marks the directory as complete.
             PemFiles.write(certificateFile(folder), certificate);
             PemFiles.write(keyFile(folder), pair.getPrivate());
             return new ClusterAuthority(folder, certificate, pair.getPrivate(), clock);
@@ -134,12 +141,16 @@ public final class ClusterAuthority {
         }
     }
 
-    /** The files of a holder, where {@link #issue} puts them. */
+    /**
+ * Returns the paths that {@link #issue} writes for a subject.
+ */
     public TlsFiles files(PeerIdentity holder) {
         return files(folder, holder);
     }
 
-    /** The files of a holder in an authority's folder, whether they are there or not. */
+    /**
+ * Returns the paths of a subject's files in an authority's directory. The files may not exist.
+ */
     public static TlsFiles files(Path folder, PeerIdentity holder) {
         String stem = holder.role().text() + "-" + holder.name();
         return new TlsFiles(
@@ -148,17 +159,18 @@ public final class ClusterAuthority {
                 certificateFile(folder));
     }
 
-    /** The holder's files, issued now unless they are there. */
+    /**
+ * Returns the subject's files, issuing a certificate first if there is none.
+ */
     public TlsFiles issueOnce(PeerIdentity holder, List<String> hosts) throws IOException {
         TlsFiles files = files(holder);
         return Files.exists(files.key()) ? files : issue(holder, hosts);
     }
 
     /**
-     * Issues a certificate with a new key.
-     *
-     * @param hosts DNS names and IP addresses it answers at, beside localhost and 127.0.0.1
-     */
+ * Issues a certificate with a new key.
+ * @param hosts the DNS names and IP addresses to include in addition to localhost and 127.0.0.1
+ */
     public TlsFiles issue(PeerIdentity holder, List<String> hosts) throws IOException {
         TlsFiles files = files(holder);
         try {
@@ -190,7 +202,7 @@ public final class ClusterAuthority {
                     Extension.subjectAlternativeName, false, alternativeNames(holder, hosts));
             X509Certificate issued = sign(builder, key);
             record(issued);
-            // processes that follow the files wait until the two belong together
+            // Processes that watch these files reload only once the certificate and key match.
             PemFiles.write(files.certificate(), issued);
             PemFiles.write(files.key(), pair.getPrivate());
             return files;
@@ -200,9 +212,8 @@ public final class ClusterAuthority {
     }
 
     /**
-     * Issues a holder's certificate again, with a new key and for the same hosts. The one before it
-     * counts until it runs out, so that nothing stops meanwhile.
-     */
+ * Reissues a subject's certificate with a new key for the same hosts. The previous certificate stays valid until it expires, so running processes are not interrupted.
+ */
     public TlsFiles renew(PeerIdentity holder) throws IOException {
         Path file = files(holder).certificate();
         if (!Files.exists(file)) {
@@ -223,7 +234,9 @@ public final class ClusterAuthority {
         }
     }
 
-    /** Revokes every certificate a holder was ever issued; how many were not revoked before. */
+    /**
+ * Revokes every certificate ever issued to a subject, and returns the number newly revoked.
+ */
     public int revoke(PeerIdentity holder) throws IOException {
         Set<BigInteger> serials =
                 issued().stream()
@@ -236,7 +249,9 @@ public final class ClusterAuthority {
         return serials.size();
     }
 
-    /** Everything issued, the oldest first. */
+    /**
+ * Returns all issued certificates, oldest first.
+ */
     public List<IssuedCertificate> issued() throws IOException {
         Map<BigInteger, IssuedCertificate> known = new LinkedHashMap<>();
         if (Files.exists(recordFile())) {
@@ -246,7 +261,7 @@ public final class ClusterAuthority {
             }
         }
         try (var files = Files.newDirectoryStream(folder, "*-*.crt")) {
-            for (Path file : files) { // issued before there was a record
+            for (Path file : files) { // Include certificates that predate the issuance record.
                 IssuedCertificate each = described(PemFiles.readCertificate(file));
                 known.putIfAbsent(each.serial(), each);
             }

@@ -6,25 +6,28 @@ import java.time.Instant;
 
 /**
  * A certificate that an authority has issued.
- *
- * @param serial its number, unique within the authority
- * @param notAfter until when it counts
- * @param revoked whether it is on the revocation list
+ * @param serial the serial number, unique within the authority
+ * @param notAfter the expiry time
+ * @param revoked whether the certificate is on the revocation list
  */
 public record IssuedCertificate(
         PeerIdentity holder, BigInteger serial, Instant notAfter, boolean revoked) {
     private static final String SEPARATOR = "\t";
 
-    /** A line of the authority's record; without what the revocation list says. */
+    /**
+ * Formats a line of the issuance record. The line omits the revocation status.
+ */
     String line() {
         return String.join(SEPARATOR, serial.toString(16), notAfter.toString(), holder.toString());
     }
 
-    /** Throws IllegalArgumentException or DateTimeParseException when it is no such line. */
+    /**
+ * Parses a line of the issuance record. Throws IllegalArgumentException or DateTimeParseException if it is malformed.
+ */
     static IssuedCertificate parse(String line) {
         String[] parts = line.split(SEPARATOR, -1);
         if (parts.length != 3) {
-            throw new IllegalArgumentException("'" + line + "' is no issued certificate");
+            throw new IllegalArgumentException("malformed issuance record: '" + line + "'");
         }
         return new IssuedCertificate(
                 PeerIdentity.parse(parts[2]),

@@ -19,7 +19,9 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
 import java.util.Set;
 
-/** PEM on disk: certificates for all to read, keys (PKCS#8) and folders for the owner only. */
+/**
+ * Reads and writes PEM files. Certificates are world-readable; keys (PKCS#8) and directories are private to the owner.
+ */
 public final class PemFiles {
     private static final int LINE_CHARS = 64;
 
@@ -55,7 +57,9 @@ public final class PemFiles {
         }
     }
 
-    /** Writes a text that only the owner may read, from the first byte on, in one step. */
+    /**
+ * Atomically writes a file that only its owner can read at any point.
+ */
     public static void writePrivate(Path file, String text) throws IOException {
         DurableFiles.replace(file, text, DurableFiles.OWNER_ONLY);
     }

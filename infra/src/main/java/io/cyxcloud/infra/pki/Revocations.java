@@ -25,12 +25,12 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /**
- * The revocation list of an authority (RFC 5280), {@code ca.crl} beside {@code ca.crt}. It names
- * every certificate ever revoked, with its time, and is written anew with each. Processes read it
- * when it changes; a machine without the file revokes nothing, so it has to be copied to all.
+ * An authority's certificate revocation list (RFC 5280), stored as {@code ca.crl} next to {@code ca.crt}. It lists every certificate ever revoked and is rewritten on each revocation. Processes reload it when it changes. A machine without the file treats no certificate as revoked, so it must be copied to every machine.
  */
 final class Revocations {
-    /** There is no service that would renew it, so it counts as long as the authority does. */
+    /**
+ * No service renews the list, so it is valid as long as the authority.
+ */
     private static final Duration VALID = Duration.ofDays(3650);
 
     private final Path file;
@@ -45,12 +45,16 @@ final class Revocations {
         this.clock = clock;
     }
 
-    /** Serial numbers on the list. */
+    /**
+ * Returns the serial numbers of the revoked certificates.
+ */
     Set<BigInteger> serials() throws IOException {
         return read().keySet().stream().collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Puts certificates on the list; those that are on it keep their time. */
+    /**
+ * Revokes certificates. Those already revoked keep their original revocation time.
+ */
     void add(Set<BigInteger> serials) throws IOException {
         Instant now = clock.instant();
         SortedMap<BigInteger, Date> revoked = read();

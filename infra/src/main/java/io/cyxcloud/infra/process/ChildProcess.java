@@ -14,21 +14,19 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
 /**
- * A role in a Java process of its own, with our class path. It ends when we close it or when this
- * process ends, however that happens. Thread-safe.
+ * Runs a role in a separate JVM with this process's class path. The child exits when it is closed or when this process ends for any reason. Thread-safe.
  */
 public final class ChildProcess implements AutoCloseable {
     private static final Duration ORDERLY_MAX = Duration.ofSeconds(8);
 
     /**
-     * What to run.
-     *
-     * @param name for people, and for its files
-     * @param javaFlags memory and the like
-     * @param arguments of the {@code cyxcloud} command
-     * @param logFile its log
-     * @param pidFile holds its process id while it runs
-     */
+ * Describes a child process.
+ * @param name the display name, also used for its files
+ * @param javaFlags JVM flags such as memory limits
+ * @param arguments the arguments of the {@code cyxcloud} command
+ * @param logFile the child's log file
+ * @param pidFile holds the process id while the child runs
+ */
     public record Spec(
             String name,
             List<String> javaFlags,
@@ -46,14 +44,14 @@ public final class ChildProcess implements AutoCloseable {
                     "--add-modules=jdk.incubator.vector",
                     "--enable-native-access=ALL-UNNAMED",
                     "--sun-misc-unsafe-memory-access=allow",
-                    // Netty then takes memory without clearing it first
+                    // Lets Netty allocate direct memory without zeroing it.
                     "--add-opens=java.base/java.nio=ALL-UNNAMED",
                     "-Dio.netty.tryReflectionSetAccessible=true",
                     "-Xlog:disable",
                     "-Xlog:all=error:stderr",
                     "-XX:-UsePerfData",
                     "-XX:+UseSerialGC",
-                    // it stops everything to look for classes and code to unload: there are none
+                    // Avoids stop-the-world pauses to unload classes and code; there is nothing to unload.
                     "-XX:MetaspaceSize=256m",
                     "-XX:SweeperThreshold=100",
                     "-XX:+ExitOnOutOfMemoryError");
@@ -76,7 +74,9 @@ public final class ChildProcess implements AutoCloseable {
         this.output = new ChildOutput(process, spec.logFile().resolveSibling(spec.name() + ".out"));
     }
 
-    /** Starts the process. What it prints beside its log goes to a file next to the log. */
+    /**
+ * Starts the process. Its standard output and error go to a file next to its log.
+ */
     public static ChildProcess start(Spec spec) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -94,7 +94,7 @@ public final class ChildProcess implements AutoCloseable {
                 new ProcessBuilder(command)
                         .redirectInput(ProcessBuilder.Redirect.PIPE)
                         .redirectErrorStream(true);
-        // its file holds what our environment's settings came to, such as the port chosen for 0
+        // The child's configuration file already has the resolved settings, such as the port chosen for 0.
         builder.environment().keySet().removeIf(ConfigKey::isEnvironmentVariable);
         Process process = builder.start();
         RUNNING.add(process);
@@ -102,7 +102,7 @@ public final class ChildProcess implements AutoCloseable {
         try {
             Files.writeString(spec.pidFile(), process.pid() + "\n");
         } catch (IOException e) {
-            // On a full disk the child must run all the same: it releases its space reserve.
+            // The child must run even on a full disk, because it releases its space reserve.
             LoggerFactory.getLogger(ChildProcess.class)
                     .warn("could not write {}: {}", spec.pidFile(), e.toString());
         }
@@ -147,7 +147,9 @@ public final class ChildProcess implements AutoCloseable {
         return output;
     }
 
-    /** The work that it has done so far; see {@link ProcessWork}. */
+    /**
+ * Describes the child's progress so far; see {@link ProcessWork}.
+ */
     String work() {
         return ProcessWork.describe(process.toHandle());
     }
@@ -169,13 +171,17 @@ public final class ChildProcess implements AutoCloseable {
         return process.onExit().thenApply(Process::exitValue);
     }
 
-    /** Ends it at once, as {@code kill -9} does. */
+    /**
+ * Kills the process immediately, like {@code kill -9}.
+ */
     public void kill() {
         process.destroyForcibly();
         process.onExit().join();
     }
 
-    /** Asks it to stop, without waiting. */
+    /**
+ * Requests a graceful stop without waiting for it.
+ */
     public void askToStop() {
         try {
             process.getOutputStream().close();
@@ -184,7 +190,9 @@ public final class ChildProcess implements AutoCloseable {
         }
     }
 
-    /** Stops it in order; after a few seconds, by force. */
+    /**
+ * Stops the process gracefully, and kills it if that takes more than a few seconds.
+ */
     @Override
     public void close() {
         askToStop();
@@ -197,7 +205,7 @@ public final class ChildProcess implements AutoCloseable {
             kill();
             Thread.currentThread().interrupt();
         } catch (IOException e) {
-            // a stale pid file is recognised at the next start
+            // The next start recognises a stale pid file.
         }
     }
 }

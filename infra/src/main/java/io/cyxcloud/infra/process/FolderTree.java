@@ -5,11 +5,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 
-/** What a run leaves on the disk. */
+/**
+ * Deletes directory trees.
+ */
 public final class FolderTree {
     private FolderTree() {}
 
-    /** Deletes a folder with all that is in it, if it is there. */
+    /**
+ * Deletes a directory recursively, if it exists.
+ */
     public static void delete(Path root) throws IOException {
         if (!Files.exists(root)) {
             return;

@@ -50,7 +50,9 @@ public final class Leftovers {
         }
     }
 
-    /** The process of a pid file, when it is still one of ours and not a reused id. */
+    /**
+ * Returns the live process of a pid file, unless an unrelated process has reused the id.
+ */
     private static Optional<ProcessHandle> running(Path file) throws IOException {
         try {
             return ProcessHandle.of(Long.parseLong(Files.readString(file).strip()))

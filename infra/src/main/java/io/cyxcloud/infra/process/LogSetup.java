@@ -5,19 +5,22 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Says where logs go. Has to be called before the first logger is made, which is why it sets
- * properties that logback reads and knows no logger itself.
+ * Selects the log destination. Call it before the first logger is created. It only sets system properties for logback and must not use a logger itself.
  */
 public final class LogSetup {
     private static final String CONFIGURATION = "logback.configurationFile";
     private static final String FILE = "cyxcloud.log";
 
-    /** {@code json} for a JSON object a line. */
+    /**
+ * Set this variable to {@code json} to log one JSON object per line.
+ */
     private static final String FORMAT = "CYXCLOUD_LOG_FORMAT";
 
     private LogSetup() {}
 
-    /** To a file that rolls over, three files of 10 MiB at most. */
+    /**
+ * Logs to a rolling file, keeping at most three files of 10 MiB.
+ */
     public static void toFile(Path file) {
         if (System.getProperty(CONFIGURATION) == null) {
             System.setProperty(CONFIGURATION, configuration("file"));
@@ -26,7 +29,9 @@ public final class LogSetup {
         }
     }
 
-    /** Logback would create it without a sync, and with it the data directory of `dev`. */
+    /**
+ * Creates the log directory durably. Logback would create it, and the {@code dev} data directory above it, without a sync.
+ */
     private static void createDirectory(Path file) {
         try {
             DurableFiles.createParents(file);
@@ -35,14 +40,18 @@ public final class LogSetup {
         }
     }
 
-    /** To standard error, for a role that something else watches over. */
+    /**
+ * Logs to standard error, for a role that runs under a supervisor.
+ */
     public static void toConsole() {
         if (System.getProperty(CONFIGURATION) == null) {
             System.setProperty(CONFIGURATION, configuration("console"));
         }
     }
 
-    /** Whether somebody reads what lines say beside their text. */
+    /**
+ * Returns whether logs are JSON, in which case they include structured fields.
+ */
     public static boolean isJson() {
         return "json".equals(System.getenv(FORMAT));
     }

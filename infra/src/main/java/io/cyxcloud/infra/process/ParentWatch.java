@@ -3,13 +3,14 @@ package io.cyxcloud.infra.process;
 import java.io.IOException;
 
 /**
- * In a child process: waits for the end of standard input, which the parent holds open for as long
- * as the child should run. A parent that is killed lets go of it too, so no child is left behind.
+ * Stops a child process when its standard input ends. The parent holds the pipe open while the child should run. The pipe also closes when the parent is killed, so no child is orphaned.
  */
 public final class ParentWatch {
     private ParentWatch() {}
 
-    /** Calls {@code stop} when the parent closes our input or is gone. */
+    /**
+ * Calls {@code stop} when the parent closes standard input or exits.
+ */
     public static void start(Runnable stop) {
         Thread.ofPlatform()
                 .daemon()
@@ -17,10 +18,10 @@ public final class ParentWatch {
                 .start(() -> {
                     try {
                         while (System.in.read() >= 0) {
-                            // nothing is said on it
+                            // The parent sends no data.
                         }
                     } catch (IOException e) {
-                        // as good as its end
+                        // Treat a read error as end of input.
                     }
                     stop.run();
                 });

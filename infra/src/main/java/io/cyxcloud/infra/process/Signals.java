@@ -3,8 +3,7 @@ package io.cyxcloud.infra.process;
 import java.lang.reflect.Proxy;
 
 /**
- * Signals of the operating system. The JDK's class for it is reached by reflection: javac warns of
- * it by name, and there is no other.
+ * Handles operating system signals. It uses {@code sun.misc.Signal} by reflection, because javac warns about direct use and there is no alternative.
  */
 public final class Signals {
     private static final String SIGNAL = "sun.misc.Signal";
@@ -13,9 +12,8 @@ public final class Signals {
     private Signals() {}
 
     /**
-     * Runs {@code stop} on SIGINT and SIGTERM, on a thread of its own; a second signal ends the
-     * process and its children at once.
-     */
+ * Runs {@code stop} on a separate thread on SIGINT or SIGTERM. A second signal kills this process and its children immediately.
+ */
     public static void onStop(Runnable stop) {
         Object handler;
         try {
@@ -44,9 +42,8 @@ public final class Signals {
     }
 
     /**
-     * Ignores SIGINT: Ctrl-C reaches every process of the terminal, but a child stops when its
-     * parent says so, after those that need it.
-     */
+ * Ignores SIGINT. Ctrl-C reaches every process of the terminal, but a child must keep running until its parent has stopped the processes that depend on it.
+ */
     public static void ignoreInterrupt() {
         try {
             handle("INT", Class.forName(HANDLER).getField("SIG_IGN").get(null));

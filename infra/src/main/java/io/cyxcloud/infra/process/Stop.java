@@ -5,12 +5,12 @@ import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the main thread of a role or of a cluster until it is told to stop: by SIGINT or SIGTERM,
- * or, in a child process, by its parent. Made by the main thread; while that still starts things, a
- * stop interrupts it.
+ * Blocks the main thread until shutdown is requested by SIGINT, SIGTERM or, in a child process, the parent. Create it on the main thread. A request during startup interrupts that thread.
  */
 public final class Stop {
-    /** An orderly stop that takes longer ends the process. */
+    /**
+ * The process halts if a graceful shutdown takes longer than this.
+ */
     private static final Duration STOP_MAX = Duration.ofSeconds(20);
 
     private final CountDownLatch asked = new CountDownLatch(1);
@@ -20,7 +20,9 @@ public final class Stop {
 
     private Stop() {}
 
-    /** Listens to signals, and to the parent when there is one. */
+    /**
+ * Installs the signal handlers and, in a child process, watches the parent.
+ */
     public static Stop install(boolean child) {
         Stop stop = new Stop();
         Signals.onStop(stop::ask);
@@ -31,7 +33,9 @@ public final class Stop {
         return stop;
     }
 
-    /** Asks for the stop; the first time starts the clock on it. */
+    /**
+ * Requests shutdown. The first request starts the shutdown timeout.
+ */
     public synchronized void ask() {
         if (isAsked()) {
             return;
@@ -43,7 +47,9 @@ public final class Stop {
         }
     }
 
-    /** Asks for the stop because what runs here has failed. The first reason counts. */
+    /**
+ * Requests shutdown because of a failure. Only the first reason is kept.
+ */
     public synchronized void fail(String reason) {
         if (!isAsked()) {
             failure = reason;
@@ -51,7 +57,9 @@ public final class Stop {
         ask();
     }
 
-    /** Why it was asked for, when something had failed. */
+    /**
+ * Returns the failure that caused the shutdown, or null if there was none.
+ */
     public synchronized @Nullable String failure() {
         return failure;
     }
@@ -60,13 +68,17 @@ public final class Stop {
         return asked.getCount() == 0;
     }
 
-    /** Called by the main thread when all is started, or given up: nothing interrupts it then. */
+    /**
+ * Marks startup as finished or abandoned, after which the main thread is no longer interrupted. Call it on the main thread.
+ */
     public synchronized void started() {
         starting = false;
         var _ = Thread.interrupted();
     }
 
-    /** Waits for the stop. */
+    /**
+ * Blocks until shutdown is requested.
+ */
     public void await() {
         started();
         boolean waiting = true;
@@ -75,7 +87,7 @@ public final class Stop {
                 asked.await();
                 waiting = false;
             } catch (InterruptedException e) {
-                // only ask() ends the wait
+                // Only a shutdown request ends the wait.
             }
         }
     }
@@ -86,7 +98,7 @@ public final class Stop {
         } catch (InterruptedException e) {
             return;
         }
-        System.err.println("cyxcloud: the stop took too long, ending");
+        System.err.println("cyxcloud: shutdown timed out, halting");
         ChildProcess.killAllAndHalt(1);
     }
 }

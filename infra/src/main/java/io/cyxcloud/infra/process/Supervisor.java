@@ -17,18 +17,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps child processes running: one that ends by itself is reported and, unless switched off,
- * started again after a pause that doubles while it keeps failing. Stops them stage by stage, the
- * last stage first. Thread-safe.
+ * Supervises child processes. It reports a child that exits unexpectedly and, if enabled, restarts it with exponential backoff. Children are stopped by stage, highest stage first. Thread-safe.
  */
 public final class Supervisor implements AutoCloseable {
     private static final Duration PAUSE_MIN = Duration.ofMillis(500);
     private static final Duration PAUSE_MAX = Duration.ofSeconds(30);
 
-    /** A process that ran this long did not fail at its start. */
+    /**
+ * A child that ran this long has its backoff reset.
+ */
     private static final Duration STEADY = Duration.ofSeconds(60);
 
-    /** A child that exits this often before it has started will not start. */
+    /**
+ * A child that exits this many times during startup is considered unable to start.
+ */
     private static final int START_FAILURES_MAX = 3;
 
     private final boolean restart;
@@ -56,17 +58,18 @@ public final class Supervisor implements AutoCloseable {
     }
 
     /**
-     * Makes one.
-     *
-     * @param restart whether to start a process that ended again
-     * @param report takes one line for people; called by any thread
-     */
+ * Creates a supervisor.
+ * @param restart whether to restart children that exit
+ * @param report receives status lines for the operator, on any thread
+ */
     public Supervisor(boolean restart, Consumer<String> report) {
         this.restart = restart;
         this.report = report;
     }
 
-    /** Starts a process that is stopped with its stage. */
+    /**
+ * Starts a child and assigns it to a shutdown stage.
+ */
     public synchronized void start(ChildProcess.Spec spec, int stage) throws IOException {
         if (stopping) {
             throw new IOException(spec.name() + " was not started: the cluster is stopping");
@@ -88,8 +91,7 @@ public final class Supervisor implements AutoCloseable {
             Child child = child(name);
             if (child.exitCount >= (restart ? START_FAILURES_MAX : 1)) {
                 throw new OperatorException(
-                        "%s does not start%s; see %s"
-                                .formatted(name, child.lastError, child.spec.logFile()));
+                        "%s failed to start%s; see %s".formatted(name, child.lastError, child.spec.logFile()));
             }
             ChildProcess process = child.process;
             if (process == null || !process.isAlive()) {
@@ -101,16 +103,20 @@ public final class Supervisor implements AutoCloseable {
         return pending.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", pending));
     }
 
-    /** The process id of a child that runs. */
+    /**
+ * Returns the process id of a running child.
+ */
     public synchronized long pid(String name) {
         ChildProcess process = child(name).process;
         if (process == null) {
-            throw new IllegalStateException(name + " does not run");
+            throw new IllegalStateException(name + " is not running");
         }
         return process.pid();
     }
 
-    /** Kills a child as {@code kill -9} does, and leaves it dead until {@link #resume}. */
+    /**
+ * Kills a child like {@code kill -9}. It is not restarted until {@link #resume}.
+ */
     public void kill(String name) {
         ChildProcess process;
         synchronized (this) {
@@ -123,7 +129,9 @@ public final class Supervisor implements AutoCloseable {
         }
     }
 
-    /** Starts a killed child again. */
+    /**
+ * Restarts a killed child.
+ */
     public synchronized void resume(String name) throws IOException {
         Child child = child(name);
         child.wanted = true;
@@ -146,7 +154,7 @@ public final class Supervisor implements AutoCloseable {
         for (int stage : stages) {
             List<ChildProcess> processes = byStage.getOrDefault(stage, List.of());
             processes.forEach(ChildProcess::askToStop);
-            // brokers that stop one after another would each wait for the others' votes
+            // Stop in parallel, because brokers stopped one by one would each wait for the others' votes.
             processes.parallelStream().forEach(ChildProcess::close);
         }
     }
@@ -154,7 +162,7 @@ public final class Supervisor implements AutoCloseable {
     private Child child(String name) {
         Child child = children.get(name);
         if (child == null) {
-            throw new IllegalArgumentException("there is no process " + name);
+            throw new IllegalArgumentException("unknown child process " + name);
         }
         return child;
     }
@@ -173,7 +181,7 @@ public final class Supervisor implements AutoCloseable {
         child.exitCount++;
         child.lastError = process.output().error().map(error -> ": " + error).orElse("");
         String name = child.spec.name();
-        String how = name + " ended with code " + code + ", see " + child.spec.logFile();
+        String how = name + " exited with code " + code + ", see " + child.spec.logFile();
         if (!restart) {
             report.accept(how);
             return;
@@ -182,7 +190,7 @@ public final class Supervisor implements AutoCloseable {
             child.pause = PAUSE_MIN;
         }
         report.accept(
-                "%s; starting it again in %.1f s".formatted(how, child.pause.toMillis() / 1e3));
+                "%s; restarting in %.1f s".formatted(how, child.pause.toMillis() / 1e3));
         var _ = timer.schedule(() -> again(child), child.pause.toMillis(), TimeUnit.MILLISECONDS);
         Duration doubled = child.pause.multipliedBy(2);
         child.pause = doubled.compareTo(PAUSE_MAX) < 0 ? doubled : PAUSE_MAX;

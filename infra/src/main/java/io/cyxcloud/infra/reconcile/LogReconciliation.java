@@ -52,7 +52,9 @@ public final class LogReconciliation implements AutoCloseable {
     private static final Duration POLL_EVERY = Duration.ofMillis(250);
     private static final Duration REPORT_EVERY = Duration.ofSeconds(2);
 
-    /** A wait fails after so long without progress. */
+    /**
+ * A wait fails after this long without progress.
+ */
     private static final Duration STALL_MAX = Duration.ofMinutes(2);
 
     private final KafkaAccess kafka;

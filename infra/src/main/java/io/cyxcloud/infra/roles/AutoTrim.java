@@ -11,9 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The policy of {@code placement.autoTrimPercent}: while the nodes are nearly full, it appends the
- * same command as {@code cyxcloud history trim}. Every placement instance runs it, because
- * duplicate trims are harmless. One thread of its own.
+ * Implements {@code placement.autoTrimPercent}. While the nodes are nearly full, it appends the same command as {@code cyxcloud history trim}. Every placement instance runs it, because duplicate trims are harmless. Runs on its own thread.
  */
 final class AutoTrim implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AutoTrim.class);

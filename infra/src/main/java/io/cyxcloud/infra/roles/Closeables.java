@@ -5,7 +5,9 @@ import java.util.Deque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What was opened, to be closed in the reverse order, each whatever the others do. */
+/**
+ * Closes resources in reverse order of registration. A failure to close one does not affect the others.
+ */
 final class Closeables implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Closeables.class);
 
@@ -18,7 +20,7 @@ final class Closeables implements AutoCloseable {
 
     @Override
     public void close() {
-        // a start that was interrupted still has to let go of what it opened
+        // An interrupted startup must still release its resources.
         boolean interrupted = Thread.interrupted();
         closeAll();
         if (interrupted) {
@@ -38,7 +40,7 @@ final class Closeables implements AutoCloseable {
             try {
                 last.close();
             } catch (Exception e) {
-                LOG.warn("closing {}", last, e);
+                LOG.warn("failed to close {}", last, e);
             }
         }
     }

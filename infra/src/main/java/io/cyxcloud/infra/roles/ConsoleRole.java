@@ -37,7 +37,7 @@ final class ConsoleRole {
                                     new PastEvents(context.kafka()),
                                     context.metadata(config),
                                     () -> {
-                                        synchronized (users) { // it is for one thread
+                                        synchronized (users) { // The registry is not thread-safe.
                                             return users.users();
                                         }
                                     })));

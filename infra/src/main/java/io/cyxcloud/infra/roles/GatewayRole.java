@@ -52,12 +52,16 @@ import org.slf4j.MDC;
 final class GatewayRole {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayRole.class);
 
-    /** No bucket can have this name: it is asked for to see that metadata answers. */
+    /**
+ * An invalid bucket name, looked up to check that the metadata service responds.
+ */
     private static final String NO_BUCKET = "-";
 
     private static final Duration IDENTITIES_DEADLINE = Duration.ofSeconds(10);
 
-    /** What a stream of unknown length begins with. */
+    /**
+ * The initial chunk size for a stream of unknown length.
+ */
     private static final int CHUNK_SIZE_UNKNOWN_BYTES = 4 << 20;
 
     private GatewayRole() {}
@@ -84,7 +88,7 @@ final class GatewayRole {
             parts.add(
                     context.vitals().watch(RoleKind.GATEWAY.command(), () -> complaint(metadata)));
             return parts;
-        } catch (UncheckedIOException e) { // the address or the files of TLS: it says which
+        } catch (UncheckedIOException e) { // The message identifies the listen address or TLS file at fault.
             parts.close();
             throw new OperatorException(String.valueOf(e.getMessage()), e);
         } catch (IOException | RuntimeException e) {
@@ -94,10 +98,9 @@ final class GatewayRole {
     }
 
     /**
-     * Starts one that answers requests and does nothing by itself.
-     *
-     * @param parts takes what is to be closed, also when this fails
-     */
+ * Starts a gateway that serves requests but runs no background deliveries.
+ * @param parts collects the resources to close, even if this method fails
+ */
     static S3Gateway listen(
             CyxConfig config,
             RootCredentials root,
@@ -148,7 +151,9 @@ final class GatewayRole {
         return listening;
     }
 
-    /** Log lines of a request's thread name it, where they are read by fields. */
+    /**
+ * Adds the request id to the MDC of the request's thread when logs are JSON.
+ */
     private static RequestListener named(RequestListener next) {
         if (!LogSetup.isJson()) {
             return next;
@@ -168,7 +173,9 @@ final class GatewayRole {
         };
     }
 
-    /** Metrics, and the access log where it is wanted. */
+    /**
+ * Returns a listener that records metrics and, if enabled, the access log.
+ */
     private static RequestListener listener(
             CyxConfig config,
             ProcessContext context,
@@ -197,24 +204,28 @@ final class GatewayRole {
         };
     }
 
-    /** Without metadata nearly every answer is 503. */
+    /**
+ * Checks the metadata service, without which almost every request fails with 503.
+ */
     private static Optional<String> complaint(Metadata metadata) {
         try {
             var _ = metadata.bucket(NO_BUCKET);
             return Optional.empty();
         } catch (MetadataUnavailableException e) {
-            return Optional.of("metadata does not answer: " + e.getMessage());
+            return Optional.of("metadata service is unavailable: " + e.getMessage());
         }
     }
 
-    /** A gateway that listens should have something to say. */
+    /**
+ * Waits for the metadata service, so that the gateway can serve requests as soon as it listens.
+ */
     private static void awaitAnswer(Metadata metadata, StartupWatch startup)
             throws InterruptedIOException {
         try {
             startup.await(() -> {
                 Optional<String> complaint = complaint(metadata);
                 complaint.ifPresent(why -> LOG.info("waiting: {}", why));
-                return complaint.map(_ -> "metadata does not answer (placement.query)");
+                return complaint.map(_ -> "metadata service is unavailable (placement.query)");
             });
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -270,8 +281,7 @@ final class GatewayRole {
         }
         if (config.tlsCertificate().isEmpty() || config.tlsKey().isEmpty()) {
             throw new OperatorException(
-                    "gateway.tlsCertificate and gateway.tlsKey go together: set both for TLS, none"
-                            + " for plain HTTP");
+                    "set both gateway.tlsCertificate and gateway.tlsKey for TLS, or neither for plain HTTP");
         }
         return new GatewayConfig.Tls(Path.of(config.tlsCertificate()), Path.of(config.tlsKey()));
     }

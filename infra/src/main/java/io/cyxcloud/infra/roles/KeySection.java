@@ -11,11 +11,15 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/** The master key that the configuration names. */
+/**
+ * Opens the configured master key file.
+ */
 final class KeySection {
     private KeySection() {}
 
-    /** Opens the key file, or makes it. */
+    /**
+ * Opens the key file, creating it if necessary.
+ */
     static KeyRing open(CyxConfig.Ingest config) throws IOException {
         Path keyFile = config.keyFile().toAbsolutePath();
         DurableFiles.createParents(keyFile);
@@ -25,19 +29,19 @@ final class KeySection {
             }
             return FileKeyProvider.open(keyFile, config.keyPassphrase());
         } catch (NoSuchFileException e) {
-            throw new OperatorException(e.getFile() + " is not there (ingest.keyPassphrase)", e);
+            throw new OperatorException(e.getFile() + " does not exist (ingest.keyPassphrase)", e);
         } catch (IngestException e) {
             throw new OperatorException(String.valueOf(e.getMessage()), e);
         }
     }
 
-    /** Opens the key file that gateways have: a new one would be none of theirs. */
+    /**
+ * Opens the gateways' key file. It never creates one, because the gateways would not have the new key.
+ */
     static KeyRing existing(CyxConfig.Ingest config) throws IOException {
         if (!Files.exists(config.keyFile())) {
             throw new OperatorException(
-                    config.keyFile()
-                            + " is not there: expected the gateways' key file"
-                            + " (--set ingest.keyFile=FILE)");
+                    config.keyFile() + " does not exist: expected the gateways' key file (--set ingest.keyFile=FILE)");
         }
         return open(config);
     }

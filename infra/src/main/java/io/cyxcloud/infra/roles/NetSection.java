@@ -10,11 +10,15 @@ import io.cyxcloud.shardstore.client.TransportConfig.Place;
 import java.io.IOException;
 import java.util.function.Supplier;
 
-/** Translates the section on the way to storage nodes. */
+/**
+ * Builds the storage node client from the {@code net} configuration section.
+ */
 final class NetSection {
     private NetSection() {}
 
-    /** A client of the nodes, on the process's event loops. */
+    /**
+ * Creates a shard client on the process's event loops.
+ */
     static ShardClient client(CyxConfig config, ProcessContext context) throws IOException {
         CyxConfig.Net net = config.net();
         Supplier<ClusterMap> map = context.cluster()::map;
@@ -30,7 +34,9 @@ final class NetSection {
                 transport);
     }
 
-    /** Where a node stands as seen from a datacenter. */
+    /**
+ * Returns whether a node is in the given datacenter, in another one, or unknown.
+ */
     static Place place(String datacenter, ClusterMap map, NodeId node) {
         if (datacenter.isEmpty()) {
             return Place.UNKNOWN;

@@ -29,7 +29,9 @@ import java.util.Optional;
 final class NodeRole {
     private NodeRole() {}
 
-    /** Starts it in a process with others. */
+    /**
+ * Starts the node with the process's shared resources.
+ */
     static AutoCloseable start(CyxConfig config, ProcessContext context) throws IOException {
         CyxConfig.Node node = config.node();
         List<Path> folders =
@@ -93,10 +95,12 @@ final class NodeRole {
         }
     }
 
-    /** One that is degraded serves. */
+    /**
+ * Returns why the node is not ready. A degraded node still counts as ready.
+ */
     private static Optional<String> complaint(StorageNode node) {
         if (node.reachedAt().isEmpty()) {
-            return Optional.of("no relay of node.relays takes it: the log says why");
+            return Optional.of("no relay in node.relays accepted this node; see its log for the reason");
         }
         return switch (node.disks().health()) {
             case EngineHealth.Healthy(), EngineHealth.Degraded _ -> Optional.empty();
@@ -115,7 +119,9 @@ final class NodeRole {
                 ReconcileLimits.of(config.node().reconcileEvery()));
     }
 
-    /** Of one disk: configured, or what the largest file system has altogether. */
+    /**
+ * Returns the capacity per disk: its share of the configured capacity, or else the size of the largest file system.
+ */
     private static long capacityBytes(CyxConfig.Node node, List<Path> folders) throws IOException {
         if (node.capacity().bytes() > 0) {
             return Math.ceilDiv(node.capacity().bytes(), folders.size());
@@ -129,7 +135,7 @@ final class NodeRole {
                 if (folders.size() == 1) {
                     throw e;
                 }
-                // the node says so, and goes on with its other disks
+                // The node reports this disk and continues with the others.
             }
         }
         return largest;

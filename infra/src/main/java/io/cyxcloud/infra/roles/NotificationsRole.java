@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Starts what tells others of objects. */
+/**
+ * Starts the delivery of S3 event notifications.
+ */
 final class NotificationsRole {
     private NotificationsRole() {}
 
@@ -16,7 +18,7 @@ final class NotificationsRole {
         Map<String, TargetAddress> targets = targets(config.notifications());
         if (targets.isEmpty()) {
             throw new OperatorException(
-                    "notifications.targets names nobody to be notified: expected NAME=ADDRESS");
+                    "notifications.targets is empty: expected NAME=ADDRESS");
         }
         Closeables parts = new Closeables();
         parts.add(Notifications.start(targets, context.kafka(), config.gateway().region()));
@@ -24,16 +26,16 @@ final class NotificationsRole {
         return parts;
     }
 
-    /** Whom buckets can name. */
+    /**
+ * Parses the targets that bucket notification configurations may refer to.
+ */
     static Map<String, TargetAddress> targets(CyxConfig.Notifications config) {
         Map<String, TargetAddress> targets = new TreeMap<>();
         config.targets()
                 .forEach((name, address) -> {
                     if (!name.matches("[a-zA-Z0-9_-]{1,80}")) {
                         throw new OperatorException(
-                                "notifications.targets: '%s' is no name: expected up to 80 letters,"
-                                                .formatted(name)
-                                        + " digits, hyphens and underscores");
+                                "notifications.targets: invalid name '%s': expected up to 80 letters, digits, hyphens and underscores".formatted(name));
                     }
                     try {
                         targets.put(name, TargetAddress.parse(address));

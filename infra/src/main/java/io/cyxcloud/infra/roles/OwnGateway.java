@@ -7,9 +7,7 @@ import java.io.IOException;
 import java.net.URI;
 
 /**
- * A gateway for the process that it is in: it listens on this machine alone, and takes a root key
- * that was drawn for it. Shards go from here to the nodes, and come from them. What a cluster's
- * gateways share beside requests, as logs and inventories of buckets, it leaves to them.
+ * A gateway private to this process. It listens on loopback, accepts a root key generated for it, and exchanges shards directly with the nodes. It leaves shared background work, such as bucket log and inventory delivery, to the cluster's gateways.
  */
 public final class OwnGateway implements AutoCloseable {
     private static final String HERE = "127.0.0.1";
@@ -26,16 +24,18 @@ public final class OwnGateway implements AutoCloseable {
         this.parts = parts;
     }
 
-    /** Starts it, configured as the cluster's gateways are. */
+    /**
+ * Starts the gateway with the same configuration as the cluster's gateways.
+ */
     public static OwnGateway start(ConfigLoader configured)
             throws IOException, InterruptedException {
         CyxConfig config =
                 configured
                         .copy()
-                        .set("gateway.host", HERE, "own gateway")
-                        .set("gateway.port", "0", "own gateway")
-                        .set("gateway.tlsCertificate", "", "own gateway")
-                        .set("gateway.tlsKey", "", "own gateway")
+                        .set("gateway.host", HERE, "embedded gateway")
+                        .set("gateway.port", "0", "embedded gateway")
+                        .set("gateway.tlsCertificate", "", "embedded gateway")
+                        .set("gateway.tlsKey", "", "embedded gateway")
                         .load();
         KeyRing keys = KeySection.existing(config.ingest());
         RootCredentials root = RootCredentials.draw();
@@ -55,7 +55,9 @@ public final class OwnGateway implements AutoCloseable {
         return endpoint;
     }
 
-    /** For which requests are signed. */
+    /**
+ * Returns the region to sign requests for.
+ */
     public String region() {
         return region;
     }

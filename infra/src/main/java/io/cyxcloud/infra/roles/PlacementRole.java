@@ -15,15 +15,21 @@ import io.cyxcloud.placement.core.chunk.GarbageLimits;
 import io.cyxcloud.placement.core.membership.MembershipLimits;
 import java.lang.management.ManagementFactory;
 
-/** Starts metadata. */
+/**
+ * Starts a metadata (placement) instance.
+ */
 final class PlacementRole {
 
-    /** The rest is for the heap, the page cache, and whatever else runs there. */
+    /**
+ * The default cache takes 1/32 of memory. The rest is for the heap, the page cache and other processes.
+ */
     private static final int MEMORY_PER_CACHE = 32;
 
     private PlacementRole() {}
 
-    /** What is configured, or else a share of the memory. */
+    /**
+ * Returns the configured cache size, or a fraction of memory if it is 0.
+ */
     static long cacheBytes(CyxConfig config, long memoryBytes) {
         long bytes = config.placement().cache().bytes();
         if (bytes == 0) {
@@ -37,16 +43,18 @@ final class PlacementRole {
         return bytes;
     }
 
-    /** Of the machine, or a container's limit. */
+    /**
+ * Returns the machine's memory, or the container's limit.
+ */
     private static long memoryBytes() {
         return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class)
                 .getTotalMemorySize();
     }
 
     static GarbageLimits garbage(CyxConfig config) {
-        long unplacedMs = config.placement().unplacedKept().toMillis();
+        long unplacedMs = config.placement().unplacedRetention().toMillis();
         if (unplacedMs <= config.ingest().lease().toMillis()) {
-            throw new OperatorException("placement.unplacedKept: expected more than ingest.lease");
+            throw new OperatorException("placement.unplacedRetention: expected more than ingest.lease");
         }
         try {
             return GarbageLimits.of(config.placement().horizon().toMillis(), unplacedMs);
@@ -69,7 +77,9 @@ final class PlacementRole {
                 config.placement().lifecycleDay().dividedBy(24));
     }
 
-    /** Distinct among instances: on several machines they have the same port. */
+    /**
+ * Returns a unique instance name. It includes the host, because instances on different machines may use the same port.
+ */
     private static String name(QueryEndpoint endpoint) {
         return "placement-"
                 + endpoint.host().replaceAll("[^A-Za-z0-9.-]", "_")
@@ -90,7 +100,9 @@ final class PlacementRole {
         }
     }
 
-    /** Starts it, and returns when every partition has an owner. */
+    /**
+ * Starts the instance and returns once every partition has an owner.
+ */
     static AutoCloseable start(CyxConfig config, ProcessContext context)
             throws InterruptedException {
         QueryEndpoint endpoint =

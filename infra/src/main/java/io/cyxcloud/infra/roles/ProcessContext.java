@@ -30,8 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the roles of one process share: the way to the log, the cluster map, event loops. Opened
- * when first asked for; closed after the roles. Thread-safe.
+ * The resources that the roles of one process share: event log clients, the cluster map and event loops. Each is opened on first use and closed after the roles. Thread-safe.
  */
 public final class ProcessContext implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessContext.class);
@@ -55,11 +54,10 @@ public final class ProcessContext implements AutoCloseable {
     private @Nullable Metadata remoteMetadata;
 
     /**
-     * Waits for a broker that has the topics.
-     *
-     * @param manyRoles whether the process has a whole cluster's roles, which then take less each
-     * @param ended told, with why, of a role that has stopped by itself; on any thread
-     */
+ * Waits until a broker is reachable and the topics exist.
+ * @param manyRoles whether this process runs a whole cluster, in which case each role uses fewer resources
+ * @param ended receives the reason when a role stops unexpectedly, on any thread
+ */
     public static ProcessContext connect(
             CyxConfig config, boolean manyRoles, Consumer<String> ended)
             throws InterruptedException {
@@ -72,11 +70,10 @@ public final class ProcessContext implements AutoCloseable {
     }
 
     /**
-     * The same in a process that tells of itself.
-     *
-     * @param monitor stays open
-     * @param startup waits for the steps of the roles' startup, and reports their progress
-     */
+ * Connects in a process that exports metrics and health checks.
+ * @param monitor not closed with the context
+ * @param startup waits for the roles' startup steps and reports their progress
+ */
     public static ProcessContext connect(
             CyxConfig config,
             boolean manyRoles,
@@ -118,12 +115,16 @@ public final class ProcessContext implements AutoCloseable {
         return manyRoles;
     }
 
-    /** For the meters of one role, which closes it. */
+    /**
+ * Creates a group for one role's meters. The role must close the group.
+ */
     MeterGroup meters() {
         return monitor.meters().group();
     }
 
-    /** Where a role tells of requests that have a trace. */
+    /**
+ * Returns the exporter for traced requests.
+ */
     synchronized Traces traces() {
         if (traces == null) {
             traces = opened.add(Traces.open(config.traces()));
@@ -131,12 +132,16 @@ public final class ProcessContext implements AutoCloseable {
         return traces;
     }
 
-    /** Where a role says whether it can do its work. */
+    /**
+ * Returns the registry of readiness checks.
+ */
     Vitals vitals() {
         return monitor.vitals();
     }
 
-    /** For appends that somebody waits for. */
+    /**
+ * Returns the log client for appends that a caller waits for.
+ */
     synchronized EventLog promptLog() {
         if (promptLog == null) {
             promptLog = opened.add(new EventLog(kafka, "cyxcloud", EventLog.Limits.PROMPT));
@@ -144,7 +149,9 @@ public final class ProcessContext implements AutoCloseable {
         return promptLog;
     }
 
-    /** For facts that nobody waits for. */
+    /**
+ * Returns the log client for events that no caller waits for.
+ */
     synchronized EventLog patientLog() {
         if (patientLog == null) {
             patientLog = opened.add(new EventLog(kafka, "cyxcloud-facts", EventLog.Limits.PATIENT));
@@ -152,7 +159,9 @@ public final class ProcessContext implements AutoCloseable {
         return patientLog;
     }
 
-    /** Follows the cluster map. */
+    /**
+ * Returns the live view of the cluster map.
+ */
     public synchronized ClusterView cluster() {
         if (cluster == null) {
             cluster = opened.add(new ClusterView(kafka));
@@ -160,7 +169,9 @@ public final class ProcessContext implements AutoCloseable {
         return cluster;
     }
 
-    /** What nodes say of themselves. */
+    /**
+ * Returns the publisher of node heartbeats.
+ */
     synchronized EventLogHeartbeats heartbeats() {
         if (heartbeats == null) {
             heartbeats = opened.add(new EventLogHeartbeats(kafka));
@@ -168,7 +179,9 @@ public final class ProcessContext implements AutoCloseable {
         return heartbeats;
     }
 
-    /** A role has stopped by itself. */
+    /**
+ * Reports that a role has stopped unexpectedly.
+ */
     void roleEnded(String why) {
         vitals().fail(why);
         ended.accept(why);
@@ -181,7 +194,9 @@ public final class ProcessContext implements AutoCloseable {
         return netThreads;
     }
 
-    /** The metadata of this process's own placement role, or that of another process. */
+    /**
+ * Returns the metadata of this process's placement role if there is one, and otherwise a remote client.
+ */
     public synchronized Metadata metadata(CyxConfig asking) {
         if (localMetadata != null) {
             return localMetadata;
@@ -198,32 +213,41 @@ public final class ProcessContext implements AutoCloseable {
         return remoteMetadata;
     }
 
-    /** Where commands are appended. */
     public CommandLog commandLog() {
         return CommandLog.of(promptLog());
     }
 
-    /** A client of the nodes, on this process's event loops; the caller closes it. */
+    /**
+ * Creates a shard client on this process's event loops. The caller must close it.
+ */
     public ShardClient shardClient(CyxConfig asking) throws IOException {
         return NetSection.client(asking, this);
     }
 
-    /** Asks for digests, with the certificate that is configured. */
+    /**
+ * Connects a client for state digests, using the configured certificate.
+ */
     public static StateDigests stateDigests(CyxConfig config, Duration deadline) {
         return StateDigests.connect(instances(config), TlsSection.files(config.tls()), deadline);
     }
 
-    /** Asks for counts, with the certificate that is configured. */
+    /**
+ * Connects a client for state counts, using the configured certificate.
+ */
     public static StateCounts stateCounts(CyxConfig config, Duration deadline) {
         return StateCounts.connect(instances(config), TlsSection.files(config.tls()), deadline);
     }
 
-    /** When placement deletes what. */
+    /**
+ * Returns the configured garbage collection limits.
+ */
     public static GarbageLimits garbageLimits(CyxConfig config) {
         return PlacementRole.garbage(config);
     }
 
-    /** Where metadata is asked. */
+    /**
+ * Returns the query endpoints of the metadata instances.
+ */
     static List<QueryEndpoint> instances(CyxConfig config) {
         return Arrays.stream(config.placement().query().split(","))
                 .map(String::strip)
@@ -231,7 +255,9 @@ public final class ProcessContext implements AutoCloseable {
                 .toList();
     }
 
-    /** Says that placement runs in this process, or, with null, that it does no more. */
+    /**
+ * Sets the metadata of the placement role in this process, or null once that role has stopped.
+ */
     synchronized void placementRunsHere(@Nullable Metadata metadata) {
         localMetadata = metadata;
     }

@@ -27,12 +27,13 @@ public final class ProjectionRole {
         return parts;
     }
 
-    /** Where its tables are. */
+    /**
+ * Validates the {@code projection} configuration section and reads its password file.
+ */
     public static ProjectionConfig translated(CyxConfig.Projection config) {
         if (!config.jdbcUrl().startsWith("jdbc:postgresql:")) {
             throw new OperatorException(
-                    "projection.jdbcUrl says where the tables are:"
-                            + " jdbc:postgresql://HOST:PORT/NAME");
+                    "projection.jdbcUrl: expected jdbc:postgresql://HOST:PORT/NAME");
         }
         String password = "";
         if (!config.passwordFile().isEmpty()) {

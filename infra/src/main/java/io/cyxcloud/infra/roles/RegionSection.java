@@ -9,11 +9,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Reads what {@code cluster.regions} names. */
+/**
+ * Parses the {@code cluster.regions} setting.
+ */
 public final class RegionSection {
     private RegionSection() {}
 
-    /** The datacenters of each region. */
+    /**
+ * Returns the datacenters of each region.
+ */
     static Map<String, List<String>> datacenters(CyxConfig.Cluster config) {
         Map<String, List<String>> regions = new TreeMap<>();
         config.regions()
@@ -22,16 +26,16 @@ public final class RegionSection {
                             Arrays.stream(text.split("\\+", -1)).map(String::strip).toList();
                     if (places.contains("")) {
                         throw new OperatorException(
-                                "cluster.regions.%s: expected the names of datacenters, as in"
-                                                .formatted(region)
-                                        + " dc1+dc2");
+                                "cluster.regions.%s: expected the names of datacenters, as in dc1+dc2".formatted(region));
                     }
                     regions.put(region, places);
                 });
         return regions;
     }
 
-    /** The storage classes in all datacenters, and then in those of each region. */
+    /**
+ * Returns the unrestricted storage classes, followed by the classes restricted to each region.
+ */
     public static List<StorageClass> classes(CyxConfig.Cluster config) {
         return Stream.concat(Stream.of(List.<String>of()), datacenters(config).values().stream())
                 .flatMap(places -> StorageClass.ALL.stream().map(rules -> rules.within(places)))

@@ -19,7 +19,9 @@ import io.cyxcloud.shardstore.client.ShardClient;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Starts repair. */
+/**
+ * Starts the repair service.
+ */
 final class RepairRole {
     private RepairRole() {}
 
@@ -34,7 +36,7 @@ final class RepairRole {
                             config.bytesInFlightMax().bytes(),
                             config.bytesInFlightPerNodeMax().bytes(),
                             config.bytesInFlightPerLinkMax().bytes()),
-                    PaceLimits.of(config.paceFloorPercent() / 100.0),
+                    PaceLimits.of(config.throttleFloorPercent() / 100.0),
                     BalanceLimits.of(
                             config.rebalanceSkewPercent() / 100.0,
                             config.rebalanceBytesPerHour().bytes(),
@@ -77,7 +79,7 @@ final class RepairRole {
                                     () ->
                                             service.isRunning()
                                                     ? Optional.empty()
-                                                    : Optional.of("its decider does not run")));
+                                                    : Optional.of("the repair decider is not running")));
             return parts;
         } catch (IOException | RuntimeException e) {
             parts.close();

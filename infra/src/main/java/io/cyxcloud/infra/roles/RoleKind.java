@@ -13,8 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The roles of a cluster, in the order in which they start; they stop in the reverse order. A
- * role's Java flags are for a process of its own on one machine with all the others.
+ * The roles of a cluster in startup order; they stop in reverse order. The JVM flags are sized for one process per role, all on one machine.
  */
 public enum RoleKind {
     BROKER(
@@ -25,7 +24,7 @@ public enum RoleKind {
             "-XX:MaxDirectMemorySize=64m",
             "-XX:ReservedCodeCacheSize=64m"),
     RELAY(0, "-Xmx64m", "-XX:MaxDirectMemorySize=256m", "-XX:ReservedCodeCacheSize=48m"),
-    // the launcher says why
+    // The launcher script explains these flags.
     PLACEMENT(
             1,
             "-Xmn352m",
@@ -33,7 +32,7 @@ public enum RoleKind {
             "-Xmx672m",
             "-XX:MaxDirectMemorySize=64m",
             "-XX:ReservedCodeCacheSize=64m"),
-    // 14 of them; never the small compiler alone, on which vectors crawl
+    // Sized for 14 nodes on a machine. Do not restrict them to the C1 compiler, where the Vector API is very slow.
     NODE(2, "-Xmx96m", "-XX:MaxDirectMemorySize=96m", "-XX:ReservedCodeCacheSize=48m"),
     REPAIR(3, "-Xmx192m", "-XX:MaxDirectMemorySize=128m", "-XX:ReservedCodeCacheSize=64m"),
     GATEWAY(4, "-Xmx384m", "-XX:MaxDirectMemorySize=384m", "-XX:ReservedCodeCacheSize=64m"),
@@ -43,7 +42,9 @@ public enum RoleKind {
 
     private static final Logger LOG = LoggerFactory.getLogger(RoleKind.class);
 
-    /** Of broker and metadata; the launcher has the same, and says why. */
+    /**
+ * Flags for the broker and metadata roles. The launcher script has the same flags and explains them.
+ */
     private static final List<String> SHORT_PAUSES =
             List.of(
                     "-XX:MaxTenuringThreshold=1",
@@ -52,7 +53,7 @@ public enum RoleKind {
                     "-XX:MaxInlineLevel=8",
                     "-XX:+UseTransparentHugePages");
 
-    @SuppressWarnings("ImmutableEnumChecker") // List.of is
+    @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
     private final List<String> javaFlags;
 
     private final int stage;
@@ -68,10 +69,12 @@ public enum RoleKind {
                 : javaFlags;
     }
 
-    /** Where a process of it tells of itself, unless another port is configured. */
+    /**
+ * Returns the default port for metrics and health checks.
+ */
     private int metricsPort() {
         return switch (this) {
-            case BROKER -> throw new IllegalArgumentException("the broker tells nothing");
+            case BROKER -> throw new IllegalArgumentException("the broker has no metrics port");
             case PLACEMENT -> 9_601;
             case NODE -> 9_602;
             case REPAIR -> 9_603;
@@ -83,26 +86,29 @@ public enum RoleKind {
         };
     }
 
-    /** What has a higher number needs what has a lower one: it starts later and stops sooner. */
+    /**
+ * Returns the startup stage. A role depends on the lower stages, so it starts after them and stops before them.
+ */
     public int stage() {
         return stage;
     }
 
-    /** The subcommand of {@code cyxcloud} that runs it. */
+    /**
+ * Returns the {@code cyxcloud} subcommand that runs this role.
+ */
     public String command() {
         return name().toLowerCase(Locale.ROOT);
     }
 
     /**
-     * Starts the role alone in this process; closing what it returns stops it.
-     *
-     * @param ended told, with why, when the role has stopped by itself
-     */
+ * Starts the role as the only one in this process. Close the result to stop it.
+ * @param ended receives the reason if the role stops unexpectedly
+ */
     public AutoCloseable start(CyxConfig config, Consumer<String> ended) throws Exception {
         if (this != BROKER && this != PLACEMENT && this != GATEWAY) {
             return startAlone(config, ended);
         }
-        var _ = Precedence.shortenTurns(); // every request waits for these three
+        var _ = Precedence.shortenTurns(); // Every request waits on these three roles.
         AutoCloseable role = startAlone(config, ended);
         Precedence.holdBackLongRunners();
         return role;
@@ -134,12 +140,16 @@ public enum RoleKind {
         }
     }
 
-    /** By which the process's vitals know it. */
+    /**
+ * Returns the role's name in health checks.
+ */
     private String name(CyxConfig config) {
         return this == NODE ? config.node().id() : command();
     }
 
-    /** Starts the role in a process with others. Broker and relay always have one of their own. */
+    /**
+ * Starts the role in a process shared with other roles. The broker and the relay always need their own process.
+ */
     public AutoCloseable start(CyxConfig config, ProcessContext context) throws Exception {
         StartAttempts attempts = new StartAttempts(name(config), () -> startOnce(config, context));
         return attempts.run(context.startup());
@@ -148,7 +158,7 @@ public enum RoleKind {
     private AutoCloseable startOnce(CyxConfig config, ProcessContext context) throws Exception {
         return switch (this) {
             case BROKER, RELAY ->
-                    throw new IllegalArgumentException("a " + command() + " has its own process");
+                    throw new IllegalArgumentException("a " + command() + " must run in its own process");
             case PLACEMENT -> PlacementRole.start(config, context);
             case NODE -> {
                 try (var _ = context.startup().reportRecovery(name(config))) {

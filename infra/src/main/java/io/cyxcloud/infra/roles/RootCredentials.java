@@ -10,18 +10,22 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The root access key and secret of a cluster, in a file in the format of AWS's shared credentials,
- * so that clients can use the same file.
+ * A cluster's root access key and secret. They are stored in the AWS shared credentials format, so clients can use the same file.
  */
 public record RootCredentials(String accessKey, String secret) {
-    /** The account of the root key, which owns every bucket made with it. */
+    /**
+ * The owner id of buckets created with the root key.
+ */
     public static final String OWNER_ID = "cyxcloud-root";
 
     private static final String PROFILE = "[default]";
     private static final String ACCESS_KEY = "aws_access_key_id";
     private static final String SECRET = "aws_secret_access_key";
 
-    /** Reads the file. */
+    /**
+ * Reads a credentials file.
+ * @throws OperatorException if the file is unreadable or incomplete
+ */
     public static RootCredentials read(Path file) {
         Map<String, String> values = new HashMap<>();
         try {
@@ -44,13 +48,17 @@ public record RootCredentials(String accessKey, String secret) {
         return new RootCredentials(accessKey, secret);
     }
 
-    /** New ones, which nobody else knows. */
+    /**
+ * Generates random credentials without storing them.
+ */
     static RootCredentials draw() {
         AccessKeyPair drawn = AccessKeyPair.draw();
         return new RootCredentials(drawn.accessKey(), drawn.secret());
     }
 
-    /** Makes new ones and writes them for the owner's eyes only. */
+    /**
+ * Generates credentials and writes them to a file that only the owner can read.
+ */
     public static RootCredentials generate(Path file) throws IOException {
         RootCredentials made = draw();
         PemFiles.writePrivate(
@@ -60,7 +68,9 @@ public record RootCredentials(String accessKey, String secret) {
         return made;
     }
 
-    /** Without the secret. */
+    /**
+ * Omits the secret.
+ */
     @Override
     public String toString() {
         return "credentials of " + accessKey;

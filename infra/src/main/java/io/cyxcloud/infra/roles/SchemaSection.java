@@ -15,13 +15,17 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Where a process finds schemas that it lacks: in the log, and in a registry, if there is one. */
+/**
+ * Configures where a process looks up unknown Avro schemas: the event log and, optionally, a schema registry.
+ */
 public final class SchemaSection {
     private static final Logger LOG = LoggerFactory.getLogger(SchemaSection.class);
 
     private SchemaSection() {}
 
-    /** From now on this process finds schemas there. */
+    /**
+ * Installs the schema sources for this process.
+ */
     public static void learn(CyxConfig config) {
         List<SchemaSource> sources = new ArrayList<>();
         sources.add(new LoggedSchemas(BrokerLink.access(config.kafka())));
@@ -41,18 +45,17 @@ public final class SchemaSection {
     }
 
     /**
-     * The same, and gives a registry our schemas. One that is away holds nothing up: the next start
-     * tries again.
-     */
+ * Installs the schema sources and publishes this version's schemas to the registry. An unavailable registry does not block startup; the next start retries.
+ */
     static void join(CyxConfig config) {
         learn(config);
         registry(config.schema())
                 .ifPresent(registry -> {
                     try {
                         int count = registry.publish(SchemaBundle.events());
-                        LOG.info("the schema registry lacked {} schemas, and has them", count);
+                        LOG.info("published {} new schemas to the schema registry", count);
                     } catch (RegistryUnavailableException e) {
-                        LOG.warn("the schema registry does not have this version's schemas", e);
+                        LOG.warn("could not publish this version's schemas to the schema registry", e);
                     }
                 });
     }

@@ -35,7 +35,7 @@ final class StartAttempts {
 
     /** Returns the started role, or throws the first failure that is not a timeout. */
     AutoCloseable run(StartupWatch startup) throws Exception {
-        // the first attempt may include a long recovery, which is no stall
+        // The first attempt may include a long recovery, which must not count as a stall.
         if (attempt().isPresent()) {
             startup.await(this::attempt);
         }
@@ -53,7 +53,7 @@ final class StartAttempts {
         } catch (Exception e) {
             Throwable cause = e instanceof LogUnavailableException ? e.getCause() : e;
             if (cause instanceof TimeoutException) {
-                LOG.info("{} retries its start: {}", name, e.getMessage());
+                LOG.info("retrying startup of {}: {}", name, e.getMessage());
                 return Optional.of(name + " cannot start: requests to the brokers time out");
             }
             failure = e;

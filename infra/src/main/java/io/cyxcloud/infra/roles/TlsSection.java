@@ -7,16 +7,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Translates the section on TLS. */
+/**
+ * Validates the {@code tls} configuration section.
+ */
 final class TlsSection {
     private TlsSection() {}
 
-    /** The files, all there. */
+    /**
+ * Returns the TLS files after checking that all are readable.
+ */
     static TlsFiles files(CyxConfig.Tls config) {
         for (Path file : List.of(config.certificate(), config.key(), config.authority())) {
             if (!Files.isReadable(file)) {
                 throw new OperatorException(
-                        file + " cannot be read: 'cyxcloud pki issue' makes certificates");
+                        file + " cannot be read; create certificates with 'cyxcloud pki issue'");
             }
         }
         return new TlsFiles(config.certificate(), config.key(), config.authority());

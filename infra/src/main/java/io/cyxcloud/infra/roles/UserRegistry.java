@@ -19,8 +19,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An operator's way to the users: the log for commands, metadata for what became of them, and the
- * master key, under which secrets are sealed before they go anywhere. Blocking; for one thread.
+ * The operator's client for managing users. It appends commands to the log and reads their outcomes from the metadata service. Secrets are encrypted under the master key before they leave the process. Blocking; not thread-safe.
  */
 public final class UserRegistry implements AutoCloseable {
     private static final Duration DEADLINE = Duration.ofSeconds(10);
@@ -46,41 +45,46 @@ public final class UserRegistry implements AutoCloseable {
                                 DEADLINE));
     }
 
-    /** With the certificate that is configured. */
+    /**
+ * Connects with the configured certificate.
+ */
     public static UserRegistry connect(CyxConfig config) {
         return new UserRegistry(config);
     }
 
     /**
-     * Has a command decided.
-     *
-     * @throws io.cyxcloud.placement.client.MetadataUnavailableException when the outcome is not
-     *     known
-     */
+ * Executes a command and returns its outcome.
+ * @throws io.cyxcloud.placement.client.MetadataUnavailableException if the outcome is unknown
+ */
     public IdentityReply execute(IdentityCommand command) {
         return identities.execute(command);
     }
 
-    /** All users, by name. */
+    /**
+ * Returns all users, sorted by name.
+ */
     public List<UserRow> users() {
         return identities.users();
     }
 
-    /** What is written of one kind besides access keys, by name. */
+    /**
+ * Returns the IAM entities of one kind, sorted by name. They do not include access keys.
+ */
     public List<EntityRow> entities(EntityKind kind) {
         return identities.entities(kind);
     }
 
-    /** The same of one; empty where nothing is written of it, as of a user without policies. */
+    /**
+ * Returns one IAM entity, or empty if it has no row, as for a user without policies.
+ */
     public Optional<EntityRow> entity(Entity entity) {
         return identities.entity(entity);
     }
 
     /**
-     * Seals a secret under the gateways' master key.
-     *
-     * @throws io.cyxcloud.infra.OperatorException when the key file is not there or does not open
-     */
+ * Encrypts a secret under the gateways' master key.
+ * @throws io.cyxcloud.infra.OperatorException if the key file is missing or cannot be opened
+ */
     public SealedSecret seal(AccessKeyPair pair) throws IOException {
         return new SecretSealer(KeySection.existing(config.ingest()))
                 .seal(pair.accessKey(), pair.secret());

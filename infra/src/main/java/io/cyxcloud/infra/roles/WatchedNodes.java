@@ -12,16 +12,22 @@ import io.cyxcloud.shardstore.client.ShardClient;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 
-/** The way of a gateway or repair process to the nodes, which tells membership whom it misses. */
+/**
+ * Wraps the shard transport of a gateway or repair process so that it reports unreachable nodes to membership.
+ */
 final class WatchedNodes {
     private static final Duration PERIOD = Duration.ofSeconds(1);
 
-    /** A node that is asked and silent for so long is known as unreached in 9 s, heartbeats in. */
+    /**
+ * With this timeout, a node that does not respond is marked unreachable within 9 s even though its heartbeats arrive.
+ */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     private WatchedNodes() {}
 
-    /** Watches a client's nodes; the client stays its owner's. */
+    /**
+ * Wraps a client. The caller keeps ownership of the client.
+ */
     static WatchedTransport over(ShardClient client, ProcessContext context, RoleKind role) {
         String reporter =
                 role.command() + " " + ManagementFactory.getRuntimeMXBean().getName(); // pid@host
@@ -30,7 +36,7 @@ final class WatchedNodes {
         return new WatchedTransport(
                 ShardTransport.of(client),
                 node -> {
-                    // of one that is not heard either, membership knows
+                    // Membership already knows about nodes whose heartbeats have stopped.
                     boolean isNews =
                             cluster.map().node(node).filter(n -> n.health().answers()).isPresent();
                     if (isNews) {

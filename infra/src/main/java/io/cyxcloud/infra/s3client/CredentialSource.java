@@ -9,16 +9,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where credentials come from: options, then the environment, then a development cluster's file.
+ * Resolves credentials from command-line options, then the environment, then a development cluster's file.
  */
 public final class CredentialSource {
     private CredentialSource() {}
 
     /**
-     * The first complete pair.
-     *
-     * @param file of a development cluster, with a line for each of the two
-     */
+ * Returns the first complete key pair.
+ * @param file a development cluster's credentials file, with one line each for the access key and the secret
+ */
     public static Optional<Credentials> find(
             @Nullable String accessKey,
             @Nullable String secretKey,
@@ -32,7 +31,9 @@ public final class CredentialSource {
                 .or(() -> read(file));
     }
 
-    /** {@code NAME=VALUE} or {@code NAME: VALUE}, whatever the names' spelling. */
+    /**
+ * Parses {@code NAME=VALUE} or {@code NAME: VALUE} lines, matching the names loosely.
+ */
     private static Optional<Credentials> read(Path file) {
         String access = null;
         String secret = null;

@@ -15,8 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A bucket at any S3 endpoint, path style. Objects are read and written whole. What passes, as an
- * overload, is tried again. Blocking, thread-safe.
+ * A minimal path-style client for one bucket at any S3 endpoint. It reads and writes entire objects and retries transient failures such as overload. Blocking and thread-safe.
  */
 public final class S3Bucket implements AutoCloseable {
     private static final int ATTEMPTS_MAX = 5;
@@ -42,7 +41,9 @@ public final class S3Bucket implements AutoCloseable {
         this.signer = new RequestSigner(credentials, region);
     }
 
-    /** Makes the bucket. */
+    /**
+ * Creates the bucket.
+ */
     public void create() throws IOException, InterruptedException {
         var _ = require(send("PUT", "", new byte[0], false), "bucket " + name);
     }
@@ -59,10 +60,9 @@ public final class S3Bucket implements AutoCloseable {
     }
 
     /**
-     * Writes an object unless there is one.
-     *
-     * @return whether it was written
-     */
+ * Writes an object unless the key already exists.
+ * @return whether the object was written
+ */
     public boolean putNew(String key, byte[] content) throws IOException, InterruptedException {
         HttpResponse<byte[]> answer = send("PUT", key, content, true);
         if (answer.statusCode() == EXISTS) {
@@ -94,7 +94,7 @@ public final class S3Bucket implements AutoCloseable {
                 }
             } catch (IOException e) {
                 if (attempt == ATTEMPTS_MAX) {
-                    throw new IOException(this + " does not answer: " + e, e);
+                    throw new IOException(this + " is unreachable: " + e, e);
                 }
             }
             Thread.sleep(pause);
@@ -102,7 +102,9 @@ public final class S3Bucket implements AutoCloseable {
         }
     }
 
-    /** A rival's write of the same key is answered 409 while it goes on. */
+    /**
+ * Includes 409, which S3 returns while a concurrent write of the same key is in progress.
+ */
     private static boolean passes(int status) {
         return status >= SERVER_ERROR || status == SLOW_DOWN || status == CONFLICT;
     }
@@ -123,7 +125,7 @@ public final class S3Bucket implements AutoCloseable {
                         .timeout(REQUEST_MAX)
                         .header("authorization", authorization)
                         .method(method, BodyPublishers.ofByteArray(body));
-        headers.remove("host"); // the client says it itself
+        headers.remove("host"); // HttpClient sets this header itself.
         headers.forEach(request::header);
         return request.build();
     }
@@ -139,12 +141,7 @@ public final class S3Bucket implements AutoCloseable {
     private byte[] require(HttpResponse<byte[]> answer, String what) throws IOException {
         if (answer.statusCode() != OK) {
             throw new IOException(
-                    "%s: %s answers %d %s"
-                            .formatted(
-                                    what,
-                                    this,
-                                    answer.statusCode(),
-                                    new String(answer.body(), StandardCharsets.UTF_8)));
+                    "%s: %s returned %d %s".formatted(what, this, answer.statusCode(), new String(answer.body(), StandardCharsets.UTF_8)));
         }
         return answer.body();
     }

@@ -16,12 +16,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks each stream on the disks what it is. How a stream is coded nothing but its label says, so
- * that its label is looked for with each code that there is. Takes about a kilobyte of memory for
- * each stream found. Used by one thread.
+ * Reads the label of every stream on the disks. Only the label records a stream's erasure code, so the scanner tries every code. Uses about 1 KiB of memory per stream found. Not thread-safe.
  */
 final class DiskSurvey {
-    /** One way in which chunks may be coded. */
+    /**
+ * A storage class and a data path that decodes its chunks.
+ */
     record Code(StorageClass storageClass, ChunkDirectory directory, DataPath path) {}
 
     private final NodeDisks disks;
@@ -39,7 +39,9 @@ final class DiskSurvey {
         this.says = says;
     }
 
-    /** Looks at all there are. */
+    /**
+ * Scans all streams and returns the complete, labelled ones.
+ */
     List<FoundStream> run() throws IOException {
         Optional<StreamId> stream = disks.next(Optional.empty());
         while (stream.isPresent()) {
@@ -80,7 +82,9 @@ final class DiskSurvey {
         unlabelledCount++;
     }
 
-    /** What the chunk says if it is coded so; null when it does not say anything then. */
+    /**
+ * Reads the chunk's label assuming the given code. Returns null if that yields no label.
+ */
     private @Nullable LabelledChunk read(Code code, StreamId stream, int chunk) throws IOException {
         ChunkLocation location = code.directory().locate(stream, chunk, 1).getFirst();
         try {
@@ -88,7 +92,7 @@ final class DiskSurvey {
         } catch (IngestException e) {
             if (e.kind() != IngestException.Kind.UNREADABLE && !toldOfKeys) {
                 toldOfKeys = true;
-                says.accept("stream " + stream + " and perhaps others: " + e.getMessage());
+                says.accept("cannot read stream " + stream + " (others may be affected too): " + e.getMessage());
             }
             return null;
         }

@@ -11,7 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 
-/** New buckets of an S3 endpoint. */
+/**
+ * Restores salvaged objects into new buckets at an S3 endpoint.
+ */
 public final class EndpointTarget implements SalvageTarget, AutoCloseable {
     private final S3Endpoint endpoint;
     private final Transfers transfers;
@@ -19,10 +21,9 @@ public final class EndpointTarget implements SalvageTarget, AutoCloseable {
     private final Path scratch;
 
     /**
-     * Takes over the endpoint.
-     *
-     * @param versioned whether the buckets keep all versions that come
-     */
+ * Creates a target that takes ownership of the endpoint.
+ * @param versioned whether to enable versioning on the buckets
+ */
     public EndpointTarget(S3Endpoint endpoint, boolean versioned) throws IOException {
         this.endpoint = endpoint;
         this.transfers = new Transfers(endpoint);

@@ -11,15 +11,16 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Collection;
 
-/** A folder with one for each bucket; of an object it keeps the newest version. */
+/**
+ * Restores salvaged objects into a directory, with one subdirectory per bucket. Only the newest version of an object is kept.
+ */
 public final class FolderTarget implements SalvageTarget {
     private final Path folder;
 
     /**
-     * Makes the folder.
-     *
-     * @throws OperatorException when there is something in it
-     */
+ * Creates the directory.
+ * @throws OperatorException if it exists and is not empty
+ */
     public FolderTarget(Path folder) throws IOException {
         this.folder = DurableFiles.createDirectories(folder.toAbsolutePath());
         try (var there = Files.list(folder)) {
@@ -41,7 +42,7 @@ public final class FolderTarget implements SalvageTarget {
         String key = version.origin().key();
         Place place = new Local(folder.resolve(version.origin().bucket())).below(key);
         if (place instanceof Local(Path target)) {
-            if (key.endsWith("/") && version.sizeBytes() == 0) { // it stands for a folder
+            if (key.endsWith("/") && version.sizeBytes() == 0) { // The object is a directory marker.
                 DurableFiles.createDirectories(target);
                 return;
             }

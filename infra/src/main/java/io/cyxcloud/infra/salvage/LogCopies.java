@@ -17,31 +17,31 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The copies of the event log that nodes have beside their shards. */
+/**
+ * Finds the copies of the event log that nodes store next to their shards.
+ */
 final class LogCopies {
     private record Copy(Archive archive, Cut last) {}
 
     private LogCopies() {}
 
-    /** What the newest one has that is sound; nothing when there is none. */
+    /**
+ * Reads the newest intact copy, or returns empty if there is none.
+ */
     static Optional<LoggedObjects> read(List<Path> disks, Consumer<String> says)
             throws IOException {
         for (Copy copy : newestFirst(disks, says)) {
             try {
                 LoggedObjects read = LoggedObjects.read(copy.archive(), copy.last());
                 says.accept(
-                        "what is in the log alone is as of %s, by the copy in %s"
-                                .formatted(
-                                        Instant.ofEpochMilli(copy.last().madeMs()),
-                                        copy.archive()));
+                        "inline objects are restored as of %s, from the log copy in %s".formatted(Instant.ofEpochMilli(copy.last().madeMs()), copy.archive()));
                 return Optional.of(read);
             } catch (IOException | RuntimeException e) {
-                says.accept("left out: " + copy.archive() + ": " + e.getMessage());
+                says.accept("skipped: " + copy.archive() + ": " + e.getMessage());
             }
         }
         says.accept(
-                "no copy of the log is here (node.logCopyMax): what is in the log alone, objects"
-                        + " up to ingest.inlineSizeMax, does not come back");
+                "no copy of the log found (node.logCopyMax): objects up to ingest.inlineSizeMax exist only in the log and cannot be restored");
         return Optional.empty();
     }
 
@@ -53,7 +53,7 @@ final class LogCopies {
             try {
                 copies.add(new Copy(archive, new CutChain(archive).lastWhole()));
             } catch (IOException | OperatorException e) {
-                says.accept("left out: " + e.getMessage());
+                says.accept("skipped: " + e.getMessage());
             }
         }
         copies.sort(Comparator.comparingLong((Copy copy) -> copy.last().madeMs()).reversed());

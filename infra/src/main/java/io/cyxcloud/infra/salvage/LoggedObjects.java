@@ -21,9 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What an export of the log has of objects whose bytes are nowhere else. Their bytes are on the
- * disk meanwhile, in a folder that is deleted at the end. One thread reads the export; then
- * thread-safe.
+ * The inline objects in a log export, whose bytes exist nowhere else. Their bytes are spilled to a temporary directory that is deleted on close. One thread reads the export; afterwards the instance is thread-safe.
  */
 final class LoggedObjects implements AutoCloseable {
     private static final RecordDecoder<BucketEvent> BUCKETS =
@@ -33,7 +31,7 @@ final class LoggedObjects implements AutoCloseable {
 
     private final SmallObjects objects = new SmallObjects();
     private final Path folder;
-    private final DiskRows bytes; // by wrapped data key, which no two have
+    private final DiskRows bytes; // Keyed by wrapped data key, which is unique.
 
     private LoggedObjects() throws IOException {
         this.folder = Files.createTempDirectory("cyxcloud-salvage-log");
@@ -41,10 +39,9 @@ final class LoggedObjects implements AutoCloseable {
     }
 
     /**
-     * Reads an export.
-     *
-     * @throws io.cyxcloud.infra.OperatorException when it is damaged
-     */
+ * Reads an export.
+ * @throws io.cyxcloud.infra.OperatorException if the export is damaged
+ */
     static LoggedObjects read(Archive archive, Cut last) throws IOException {
         LoggedObjects read = new LoggedObjects();
         try {
@@ -60,11 +57,13 @@ final class LoggedObjects implements AutoCloseable {
         return objects.versions();
     }
 
-    /** The same body with its bytes. */
+    /**
+ * Returns the inline body with its spilled bytes restored.
+ */
     synchronized Inline whole(Inline body) {
         byte[] sealed = bytes.get(name(body));
         if (sealed == null) {
-            throw new IllegalStateException("it is not one of these");
+            throw new IllegalStateException("the inline body is not in this export");
         }
         return new Inline(body.key(), Bytes.copyOf(sealed), body.lengthBytes());
     }
@@ -77,7 +76,9 @@ final class LoggedObjects implements AutoCloseable {
         }
     }
 
-    /** Puts the bytes of an inline body on the disk. */
+    /**
+ * Spills the bytes of an inline body to disk and returns the event without them.
+ */
     private ObjectEvent apart(ObjectEvent event) {
         if (!(event instanceof ObjectCommitted committed)
                 || !(committed.version().body() instanceof Inline body)) {

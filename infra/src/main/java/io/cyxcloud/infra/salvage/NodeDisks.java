@@ -50,14 +50,15 @@ import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
 /**
- * The disks of nodes that do not run, each opened as its node opens it, and read as the data path
- * reads nodes. Thread-safe.
+ * Opens the disks of stopped nodes and exposes them to the data path as a {@link ShardTransport}. Thread-safe.
  */
 final class NodeDisks implements ShardTransport, AutoCloseable {
     private static final int READS_MAX = 16;
     private static final Duration NEVER = Duration.ofDays(365);
 
-    /** Nothing is compacted, scrubbed or probed. */
+    /**
+ * Disables compaction, scrubbing and disk probes.
+ */
     private static final EngineConfig AS_IT_IS =
             EngineConfig.of(Long.MAX_VALUE, new UpkeepConfig(100, 1, NEVER, 1, NEVER, NEVER));
 
@@ -66,10 +67,9 @@ final class NodeDisks implements ShardTransport, AutoCloseable {
     private final ExecutorService readers = Executors.newFixedThreadPool(READS_MAX);
 
     /**
-     * Opens every disk below some folders. One that cannot be opened is told, and left out.
-     *
-     * @throws OperatorException when there is none
-     */
+ * Opens every disk under the given directories. Disks that cannot be opened are reported and skipped.
+ * @throws OperatorException if no disk is found
+ */
     static NodeDisks open(List<Path> folders, Consumer<String> says) throws IOException {
         NodeDisks disks = new NodeDisks();
         try {
@@ -79,7 +79,7 @@ final class NodeDisks implements ShardTransport, AutoCloseable {
                 }
             }
             if (disks.disks.isEmpty()) {
-                throw new OperatorException("no folder of a storage node is in " + folders);
+                throw new OperatorException("no storage node directory found in " + folders);
             }
             return disks;
         } catch (IOException | RuntimeException e) {
@@ -88,10 +88,12 @@ final class NodeDisks implements ShardTransport, AutoCloseable {
         }
     }
 
-    /** All disk directories under a directory, at any depth. Unreadable ones are reported. */
+    /**
+ * Finds the disk directories under a directory, at any depth. Unreadable directories are reported.
+ */
     static List<Path> below(Path folder, Consumer<String> says) throws IOException {
         if (!Files.isDirectory(folder)) {
-            throw new OperatorException(folder + " is no folder");
+            throw new OperatorException(folder + " is not a directory");
         }
         List<Path> disks = new ArrayList<>();
         Files.walkFileTree(
@@ -128,7 +130,7 @@ final class NodeDisks implements ShardTransport, AutoCloseable {
             NodeId id = new NodeId("disk-" + disks.size());
             disks.put(id, ShardEngine.open(folder, AS_IT_IS));
         } catch (StorageFolderException e) {
-            says.accept("left out: " + e.getMessage());
+            says.accept("skipped: " + e.getMessage());
         }
     }
 
@@ -136,12 +138,16 @@ final class NodeDisks implements ShardTransport, AutoCloseable {
         return disks.size();
     }
 
-    /** Also of those that were left out. */
+    /**
+ * Returns the directories of all disks, including the skipped ones.
+ */
     List<Path> folders() {
         return List.copyOf(folders);
     }
 
-    /** The stream behind one, of all that there are; the first behind none. */
+    /**
+ * Returns the stream after the given one across all disks, or the first stream if none is given.
+ */
     Optional<StreamId> next(Optional<StreamId> stream) {
         Optional<ShardId> last =
                 stream.flatMap(id -> ShardRange.ofChunks(id, Integer.MAX_VALUE, 1).upTo());
@@ -157,7 +163,9 @@ final class NodeDisks implements ShardTransport, AutoCloseable {
         return found.stream().min(ShardRange.ORDER).map(shard -> shard.chunk().stream());
     }
 
-    /** Index of the last chunk of a stream of which there is a shard. */
+    /**
+ * Returns the index of the stream's last chunk that has a shard.
+ */
     int lastChunk(StreamId stream) {
         int[] last = {0};
         forEach(
@@ -166,7 +174,9 @@ final class NodeDisks implements ShardTransport, AutoCloseable {
         return last[0];
     }
 
-    /** Where chunks are that have this code. */
+    /**
+ * Returns a chunk directory that assumes all chunks use this storage class.
+ */
     ChunkDirectory directory(StorageClass storageClass) {
         return new Directory(storageClass);
     }
@@ -193,7 +203,7 @@ final class NodeDisks implements ShardTransport, AutoCloseable {
     public CompletableFuture<Void> put(NodeInfo node, ShardId id, ByteBuf payload, Bytes blake3) {
         payload.release();
         return CompletableFuture.failedFuture(
-                new ShardException(ShardFailure.REFUSED, "disks are only read here"));
+                new ShardException(ShardFailure.REFUSED, "salvage opens disks read-only"));
     }
 
     @Override
@@ -216,7 +226,7 @@ final class NodeDisks implements ShardTransport, AutoCloseable {
     private ShardEngine disk(NodeInfo node) {
         ShardEngine disk = disks.get(node.id());
         if (disk == null) {
-            throw new ShardException(ShardFailure.UNAVAILABLE, "there is no " + node.id());
+            throw new ShardException(ShardFailure.UNAVAILABLE, "unknown disk " + node.id());
         }
         return disk;
     }
@@ -227,7 +237,9 @@ final class NodeDisks implements ShardTransport, AutoCloseable {
         disks.values().forEach(ShardEngine::close);
     }
 
-    /** What indexes of disks say of where chunks are. */
+    /**
+ * Locates chunks from the disks' indexes.
+ */
     private final class Directory implements ChunkDirectory {
         private static final NodeLocation HERE = new NodeLocation("here", "here");
         private static final NodeEndpoint NONE = new NodeEndpoint("none", 1);
@@ -271,7 +283,7 @@ final class NodeDisks implements ShardTransport, AutoCloseable {
         @Override
         public ChunkTarget choose(ChunkId chunk, StorageClass ofNew) {
             throw new IngestException(
-                    IngestException.Kind.TOO_FEW_NODES, "disks are only read here");
+                    IngestException.Kind.TOO_FEW_NODES, "salvage opens disks read-only");
         }
     }
 }

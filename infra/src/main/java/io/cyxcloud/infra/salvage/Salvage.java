@@ -41,8 +41,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes objects again of what the disks of nodes hold, with the data path that reads them
- * otherwise. Blocking, for one run.
+ * Restores objects from the disks of stopped nodes, using the normal read path. Blocking; an instance supports one run.
  */
 public final class Salvage implements AutoCloseable {
     private static final int AT_ONCE = 8;
@@ -56,11 +55,10 @@ public final class Salvage implements AutoCloseable {
     private final LongAdder failed = new LongAdder();
 
     /**
-     * What is wanted.
-     *
-     * @param buckets their names; empty for all
-     * @param allVersions whether older versions are, too
-     */
+ * Selects the objects to restore.
+ * @param buckets the bucket names; empty for all buckets
+ * @param allVersions whether to restore older versions too
+ */
     public record Wanted(Set<String> buckets, boolean allVersions) {
         public Wanted {
             buckets = Set.copyOf(buckets);
@@ -68,10 +66,9 @@ public final class Salvage implements AutoCloseable {
     }
 
     /**
-     * Opens all disks below some folders.
-     *
-     * @param says takes what goes on, a line at a time
-     */
+ * Opens all disks under the given directories.
+ * @param says receives progress lines
+ */
     public Salvage(List<Path> folders, KeyRing keys, Consumer<String> says) throws IOException {
         this.disks = NodeDisks.open(folders, says);
         this.says = says;
@@ -85,9 +82,11 @@ public final class Salvage implements AutoCloseable {
         this.inlineBodies = new InlineBodies(keys);
     }
 
-    /** Brings back what is wanted. */
+    /**
+ * Restores the selected objects to the target.
+ */
     public SalvageReport run(Wanted wanted, SalvageTarget target) throws IOException {
-        says.accept("reading what the shards on %d disks say".formatted(disks.count()));
+        says.accept("reading stream labels on %d disks".formatted(disks.count()));
         DiskSurvey survey = new DiskSurvey(disks, codes, says);
         List<FoundStream> streams = survey.run();
         Optional<LoggedObjects> logged = LogCopies.read(disks.folders(), says);
@@ -152,7 +151,7 @@ public final class Salvage implements AutoCloseable {
             bytes.add(version.sizeBytes());
         } catch (IOException | RuntimeException e) {
             failed.increment();
-            says.accept("not back: " + version + ": " + e.getMessage());
+            says.accept("not restored: " + version + ": " + e.getMessage());
         } finally {
             delete(file);
         }
@@ -192,7 +191,7 @@ public final class Salvage implements AutoCloseable {
             case null -> KeyChoice.USUAL;
             case Encryption.ByNamedKey named -> KeyChoice.named(named.name(), named.context());
             case Encryption.ByClientKey _ ->
-                    throw new IllegalStateException("a key of its client's is needed to read it");
+                    throw new IllegalStateException("it is encrypted with a customer-provided key (SSE-C)");
         };
     }
 
@@ -200,7 +199,7 @@ public final class Salvage implements AutoCloseable {
         try {
             Files.deleteIfExists(file);
         } catch (IOException e) {
-            says.accept(file + " is left over: " + e.getMessage());
+            says.accept("could not delete " + file + ": " + e.getMessage());
         }
     }
 
@@ -209,7 +208,9 @@ public final class Salvage implements AutoCloseable {
         disks.close();
     }
 
-    /** There is no log to tell anything. */
+    /**
+ * Discards events, because salvage runs without an event log.
+ */
     private static final class Silence implements DataPathLog {
         @Override
         public CompletableFuture<?> append(PlacementEvent event) {

@@ -1,17 +1,15 @@
 package io.cyxcloud.infra.salvage;
 
 /**
- * What was found and what came back.
- *
- * @param streamCount streams of which there are shards
- * @param unlabelledCount those that do not say what they are: written before shards said it, or
- *     with a key file that is not this one
- * @param incompleteCount those that end too early: writes that were cut off, or whose end is lost
- * @param loggedCount versions that are in a copy of the log and on no node
- * @param objectCount objects that these and all other streams make
- * @param versionCount versions of them that are back
- * @param byteCount bytes of these
- * @param failedCount versions that are not back; each was told
+ * The result of a salvage run.
+ * @param streamCount streams that have shards
+ * @param unlabelledCount streams without a readable label, because they predate labels or use another key file
+ * @param incompleteCount truncated streams, from interrupted writes or lost final chunks
+ * @param loggedCount inline versions found in a copy of the log
+ * @param objectCount objects assembled from the inline versions and the remaining streams
+ * @param versionCount versions restored
+ * @param byteCount bytes restored
+ * @param failedCount versions that could not be restored; each was reported
  */
 public record SalvageReport(
         long streamCount,
@@ -22,7 +20,9 @@ public record SalvageReport(
         long versionCount,
         long byteCount,
         long failedCount) {
-    /** Whether all that says what it is came back. */
+    /**
+ * Returns whether every identified version was restored.
+ */
     public boolean isWhole() {
         return failedCount == 0;
     }

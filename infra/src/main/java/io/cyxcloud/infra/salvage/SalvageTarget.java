@@ -5,18 +5,23 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 
-/** Where salvaged objects go. Thread-safe. */
+/**
+ * The destination for salvaged objects. Thread-safe.
+ */
 public interface SalvageTarget {
-    /** Makes room for the buckets, before anything is taken. */
+    /**
+ * Creates the buckets. Called before any version is stored.
+ */
     void begin(Collection<String> buckets) throws IOException;
 
     /**
-     * Takes a version. Those of an object come one after the other, older ones first.
-     *
-     * @param file its bytes, on the file system of {@link #scratch}; may be moved away
-     */
+ * Stores a version. The versions of an object arrive sequentially, oldest first.
+ * @param file the content, on the file system of {@link #scratch}; the target may move it
+ */
     void take(FoundVersion version, Path file) throws IOException;
 
-    /** A folder in which files may be made. */
+    /**
+ * Returns a directory for temporary files.
+ */
     Path scratch();
 }

@@ -3,11 +3,17 @@ package io.cyxcloud.infra.settlement;
 import io.cyxcloud.events.settlement.SettlementEvent;
 import java.util.function.Consumer;
 
-/** What all who settle agree on: one order of events, which outlives them. */
+/**
+ * A durable, totally ordered event journal shared by all settlement processes.
+ */
 public interface Journal {
-    /** Returns when it is durable. */
+    /**
+ * Appends an event and returns once it is durable.
+ */
     void append(SettlementEvent event);
 
-    /** Hands on what was appended since the last look, by whomever. */
+    /**
+ * Passes the events that any process appended since the previous call to the sink.
+ */
     void read(Consumer<SettlementEvent> sink);
 }

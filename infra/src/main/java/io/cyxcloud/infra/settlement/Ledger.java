@@ -4,24 +4,33 @@ import io.cyxcloud.events.settlement.SignedPayment;
 import io.cyxcloud.events.settlement.Transfer;
 import java.util.List;
 
-/** Where operators are paid. */
+/**
+ * The payment system through which node operators are paid.
+ */
 public interface Ledger {
-    /** What became of a payment. */
+    /**
+ * The final outcome of a payment.
+ */
     sealed interface Outcome {
-        /** It has taken effect for good. */
+        /**
+ * The payment has taken effect irreversibly.
+ */
         record Settled() implements Outcome {}
 
-        /** It has not taken effect and never will. */
+        /**
+ * The payment has not taken effect and never will.
+ */
         record Voided(String reason) implements Outcome {}
     }
 
     /**
-     * Makes a payment and sends it nowhere.
-     *
-     * @param note what it is for; no two that are to take effect have the same
-     */
+ * Signs a payment without sending it.
+ * @param note identifies the payment's purpose; must differ between payments that should both take effect
+ */
     SignedPayment sign(String note, List<Transfer> transfers) throws InterruptedException;
 
-    /** Sends a payment as often as need be, and returns when it is certain what became of it. */
+    /**
+ * Sends a payment, resending as needed, and returns once its outcome is certain.
+ */
     Outcome settle(SignedPayment payment) throws InterruptedException;
 }

@@ -15,11 +15,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Carries a payout out. It may be cut off anywhere, and several may be at it: what is sent is what
- * the journal has, and of a batch that has one payment at a time. For one thread.
+ * Executes a payout. It is safe to interrupt at any point and to run in several processes, because only journaled payments are sent and the journal holds one active payment per batch. Not thread-safe.
  */
 public final class Settlement {
-    /** Payments of a run that come to nothing: then somebody should look. */
+    /**
+ * A run fails after this many voided payments, so that an operator investigates.
+ */
     private static final int VOID_MAX = 3;
 
     private final Journal journal;
@@ -28,10 +29,9 @@ public final class Settlement {
     private final Map<Day, Payout> payouts = new HashMap<>();
 
     /**
-     * Begins.
-     *
-     * @param journal of which nobody has read anything yet, nor will
-     */
+ * Creates a settlement.
+ * @param journal an unread journal, of which this instance is the only reader
+ */
     public Settlement(Journal journal, Ledger ledger, InstantSource clock) {
         this.journal = journal;
         this.ledger = ledger;
@@ -39,11 +39,10 @@ public final class Settlement {
     }
 
     /**
-     * Pays everybody who is not paid yet.
-     *
-     * @param proposed holds unless the day has a plan already
-     * @throws OperatorException when payments come to nothing, with the last reason
-     */
+ * Pays every operator who has not been paid yet.
+ * @param proposed the plan to use unless the day already has one
+ * @throws OperatorException if payments are voided repeatedly; the message has the last reason
+ */
     public Payout pay(PayoutPlanned proposed) throws InterruptedException {
         Day day = proposed.day();
         Payout payout = payout(day);
@@ -72,8 +71,7 @@ public final class Settlement {
                             voidCount++;
                             if (voidCount == VOID_MAX) {
                                 throw new OperatorException(
-                                        "not everybody is paid, and another run goes on from here: "
-                                                + reason);
+                                        "the payout is incomplete; run the command again to resume: " + reason);
                             }
                         }
                     }
@@ -94,7 +92,9 @@ public final class Settlement {
         return payouts.computeIfAbsent(day, Payout::new);
     }
 
-    /** Days with the same amounts are different payments, too. */
+    /**
+ * Returns a memo that distinguishes payments of equal amounts on different days.
+ */
     private static String note(Day day, int batch) {
         return "cyxcloud " + day + " " + batch;
     }

@@ -10,7 +10,9 @@ import io.cyxcloud.infra.OperatorException;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
-/** The journal as the one partition of a topic. For one thread. */
+/**
+ * Stores the settlement journal in a single-partition topic. Not thread-safe.
+ */
 public final class SettlementLog implements Journal, AutoCloseable {
     private final EventLog log;
     private final EventTail<SettlementEvent> tail;
@@ -27,8 +29,7 @@ public final class SettlementLog implements Journal, AutoCloseable {
                     .join();
         } catch (CompletionException e) {
             throw new OperatorException(
-                    "the log does not take it, and another run goes on from here: "
-                            + e.getMessage(),
+                    "cannot append to the log; run the command again to resume: " + e.getMessage(),
                     e);
         }
     }

@@ -2,9 +2,13 @@ package io.cyxcloud.infra.simulate;
 
 import java.util.PriorityQueue;
 
-/** Simulated time, and what happens when: in the order of time, then of making. One thread. */
+/**
+ * The simulated clock and its scheduled steps. Steps run in time order, and ties in scheduling order. Not thread-safe.
+ */
 final class Agenda {
-    /** Something that happens. */
+    /**
+ * A scheduled action.
+ */
     interface Step {
         void run();
     }
@@ -29,12 +33,16 @@ final class Agenda {
         return nowMs;
     }
 
-    /** Not in the past: what is late happens now. */
+    /**
+ * Schedules a step. A time in the past means now.
+ */
     void at(long atMs, Step step) {
         entries.add(new Entry(Math.max(atMs, nowMs), count++, step));
     }
 
-    /** Does the next thing, if there is one by then. */
+    /**
+ * Runs the next step if one is due by {@code untilMs}, and returns whether it did.
+ */
     boolean next(long untilMs) {
         Entry entry = entries.peek();
         if (entry == null || entry.atMs() > untilMs) {

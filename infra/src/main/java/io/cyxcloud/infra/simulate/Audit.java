@@ -9,8 +9,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * When all has been quiet: chunk by chunk, whether what the log says is what the disks hold, and
- * whether what can be whole is. One thread.
+ * Checks every chunk once the cluster has settled: the log must match the disks, and every recoverable chunk must be fully redundant. Not thread-safe.
  */
 final class Audit {
     private record Place(int index, int node) {}
@@ -51,7 +50,7 @@ final class Audit {
         check(
                 isLost || held.size() == world.plan().total(),
                 Check.NOTHING_LEFT_OVER,
-                () -> "copies that nobody needs: " + held);
+                () -> "surplus copies: " + held);
     }
 
     private void health(int chunk, ChunkRow row) {
@@ -64,14 +63,16 @@ final class Audit {
                                 : told.leftCount() == world.plan().total()
                                         && world.disks().leftCount(chunk) == world.plan().total()),
                 Check.HEALED,
-                () -> world.disks().leftCount(chunk) + " are left of " + row);
+                () -> world.disks().leftCount(chunk) + " shards are available of " + row);
         check(
                 isLost == (world.rows().repair(chunk) != null),
                 Check.NOTHING_LEFT_OVER,
                 () -> world.rows().repair(chunk) + " of " + row);
     }
 
-    /** When all is quiet, what is not missing is left. */
+    /**
+ * Returns the available shards. In a settled cluster these are all that are not missing.
+ */
     private int left(ChunkHealth told) {
         return ((1 << world.plan().total()) - 1) & ~RowShape.mask(told.missing());
     }

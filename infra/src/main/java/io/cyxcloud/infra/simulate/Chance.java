@@ -1,6 +1,8 @@
 package io.cyxcloud.infra.simulate;
 
-/** Draws that follow from the seed and from what they are for, whatever was drawn before. */
+/**
+ * Random values that depend only on the seed and the keys passed in, regardless of earlier calls.
+ */
 final class Chance {
     private final long seed;
 
@@ -8,12 +10,16 @@ final class Chance {
         this.seed = mix(seed);
     }
 
-    /** From 0 to 1, 1 excluded. */
+    /**
+ * Returns a value in [0, 1).
+ */
     double uniform(long a, long b, long c) {
         return (bits(a, b, c) >>> 11) * 0x1.0p-53;
     }
 
-    /** From {@code min} to {@code max}, both included. */
+    /**
+ * Returns a value in [min, max].
+ */
     long between(long min, long max, long a, long b, long c) {
         return min + (long) (uniform(a, b, c) * (max - min + 1));
     }

@@ -1,39 +1,75 @@
 package io.cyxcloud.infra.simulate;
 
-/** What is checked of every run. */
+/**
+ * The invariants checked in every simulation run.
+ */
 enum Check {
-    /** What is told of a chunk is what its places and the nodes that are down come to. */
+    /**
+ * A chunk event matches the chunk's shard locations and the set of failed nodes.
+ */
     CENSUS,
-    /** No node that is heard is suspected or failed. */
+    /**
+ * No node whose heartbeats arrive is suspected or failed.
+ */
     FALSE_ALARM,
-    /** More than a third that falls silent at once is not failed. */
+    /**
+ * Nodes are not failed when more than a third of them go silent at once.
+ */
     MASS_SILENCE,
-    /** A node that falls silent is failed in time. */
+    /**
+ * A silent node is marked failed in time.
+ */
     DETECTION,
-    /** No two commands for a chunk within a lease, unless it was whole in between. */
+    /**
+ * A chunk gets no second command within a lease, unless it became fully redundant in between.
+ */
     SINGLE_OWNER,
-    /** No more is under way than the budget allows; less urgent repairs leave their part of it. */
+    /**
+ * In-flight repairs stay within the budget, and less urgent repairs leave the reserved part free.
+ */
     BUDGET,
-    /** What counts as under way is what is under way. */
+    /**
+ * The budget's in-flight count equals the number of repairs in flight.
+ */
     LEDGER,
-    /** Shards go to nodes that take shards. */
+    /**
+ * Repairs target only nodes that accept shards.
+ */
     TARGET,
-    /** No node is the only one that has two shards of a chunk. */
+    /**
+ * No node is the sole holder of two shards of a chunk.
+ */
     TWO_ON_A_NODE,
-    /** A repair puts no more in a datacenter than the class allows. */
+    /**
+ * A repair puts no more shards in a datacenter than the storage class allows.
+ */
     DATACENTER,
-    /** A node that failed has its time to return, while enough is left. */
+    /**
+ * A failed node gets its grace period while enough shards are available.
+ */
     GRACE,
-    /** Pauses after failed attempts are kept. */
+    /**
+ * The backoff after a failed attempt is respected.
+ */
     PAUSE,
-    /** What is more urgent does not wait behind what is less so. */
+    /**
+ * A more urgent repair does not wait behind a less urgent one.
+ */
     URGENCY,
-    /** An agent does not rebuild what is there. */
+    /**
+ * An agent does not rebuild an available shard.
+ */
     NEEDLESS,
-    /** When all is quiet: a chunk of which k shards are left is whole again, in bounded time. */
+    /**
+ * After the faults end, every decodable chunk becomes fully redundant in bounded time.
+ */
     HEALED,
-    /** When all is quiet: what the log says is what the disks hold. */
+    /**
+ * Once the cluster has settled, the log matches the disks.
+ */
     TRUE_TO_DISKS,
-    /** When all is quiet: repair has no rows but those of lost chunks. */
+    /**
+ * Once the cluster has settled, repair keeps rows only for lost chunks.
+ */
     NOTHING_LEFT_OVER
 }

@@ -21,16 +21,19 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * What the chunk partitions do: shard events are folded into rows, the chunks of nodes that go down
- * or return are looked at a bounded number at a time, and each word goes to repair. One thread.
+ * Simulates the chunk partitions. It folds shard events into rows, scans the chunks of failed and returned nodes in bounded steps, and sends chunk events to repair. Not thread-safe.
  */
 final class ChunkPlane {
-    /** As the processor's: of each partition. */
+    /**
+ * Per partition, as in the real processor.
+ */
     private static final int WALKED_PER_STEP_MAX = 500;
 
     private static final long WALK_TICK_MS = 100;
 
-    /** Who hears the words. */
+    /**
+ * Receives the emitted chunk events.
+ */
     interface Ear {
         void hear(int chunk, ChunkEvent word, long toldMs);
     }
@@ -44,10 +47,9 @@ final class ChunkPlane {
     private boolean walking;
 
     /**
-     * With no node down.
-     *
-     * @param deletions takes the copies that nodes are told to delete
-     */
+ * Starts with all nodes up.
+ * @param deletions receives the copies that nodes are commanded to delete
+ */
     ChunkPlane(World world, Ear ear, Consumer<Place> deletions) {
         this.world = world;
         this.ear = ear;
@@ -58,12 +60,16 @@ final class ChunkPlane {
         return down;
     }
 
-    /** Whether no walk is under way. */
+    /**
+ * Returns whether no scan is in progress.
+ */
     boolean isAtRest() {
         return walks.isEmpty();
     }
 
-    /** A node or an agent said something of a shard, and it was read. */
+    /**
+ * Applies a shard event from a node or a repair agent.
+ */
     void fold(ShardEvent event) {
         ChunkId id = event.shard().chunk();
         int chunk = RowShape.number(id);
@@ -76,7 +82,9 @@ final class ChunkPlane {
         }
     }
 
-    /** The nodes whose shards do not count any more. */
+    /**
+ * Sets the nodes whose shards no longer count, and scans those that changed.
+ */
     void nodesDown(List<NodeId> nodes) {
         Set<NodeId> now = Set.copyOf(nodes);
         Set<NodeId> changed = new HashSet<>(now);

@@ -5,9 +5,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * What sets of shards are worth in a code of at most 16, by mask: bit i for shard i. Which sets
- * give all shards is the code family's word; what follows from that is tried out here, loss by
- * loss. One thread.
+ * Caches the fault tolerance of shard sets for a code of at most 16 shards. A set is a mask with bit i for shard i. Decodability comes from the code family; the losses survived are computed here by exhaustive search. Not thread-safe.
  */
 final class CodeTable {
     private static final byte UNKNOWN = -2;
@@ -21,12 +19,16 @@ final class CodeTable {
         Arrays.fill(survived, UNKNOWN);
     }
 
-    /** Whether these give all others. */
+    /**
+ * Returns whether these shards suffice to rebuild all others.
+ */
     boolean isDecodable(int mask) {
         return survived(mask) >= 0;
     }
 
-    /** Losses that these survive, whichever; -1: they do not give all as they are. */
+    /**
+ * Returns how many arbitrary further losses these shards survive, or -1 if they are not decodable.
+ */
     int survived(int mask) {
         if (survived[mask] == UNKNOWN) {
             boolean decodable = family.isDecodable(BitSet.valueOf(new long[] {mask}));
@@ -39,7 +41,9 @@ final class CodeTable {
         return survived[mask];
     }
 
-    /** Whether the others of these give this one. */
+    /**
+ * Returns whether the other shards in the mask can rebuild the shard at {@code index}.
+ */
     boolean gives(int mask, int index) {
         BitSet others = BitSet.valueOf(new long[] {mask & ~(1 << index)});
         return family.sources(index, new BitSet(), others).isPresent();

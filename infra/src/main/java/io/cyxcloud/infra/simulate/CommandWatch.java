@@ -20,14 +20,18 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Checks where a command's shards go, and what is under way with it. One thread. */
+/**
+ * Checks the targets of each repair command and the repairs in flight alongside it. Not thread-safe.
+ */
 final class CommandWatch {
     private final SimulationPlan plan;
     private final Agenda agenda;
     private final CodeTable code;
     private final Supplier<ClusterMap> map;
 
-    /** By process, then by chunk. */
+    /**
+ * Indexed by repair process, then keyed by chunk.
+ */
     private final List<Map<Integer, RepairScheduled>> underWay = new ArrayList<>();
 
     private final Map<NodeId, NodeInfo> nodes = new HashMap<>();
@@ -54,7 +58,7 @@ final class CommandWatch {
         check(
                 loadCount == mine.size(),
                 Check.LEDGER,
-                () -> loadCount + " count as under way, and " + mine.size() + " are");
+                () -> "the budget counts " + loadCount + " repairs in flight, but there are " + mine.size());
     }
 
     void check(int repairer, RepairRow row, RepairScheduled command) {
@@ -87,7 +91,9 @@ final class CommandWatch {
         }
     }
 
-    /** The parts are those that the budget's documentation states. */
+    /**
+ * Checks the budget, using the fractions that its documentation specifies.
+ */
     private void budget(
             Map<Integer, RepairScheduled> mine, RepairRow row, RepairScheduled command) {
         RepairBudget budget = plan.budget();
@@ -100,7 +106,7 @@ final class CommandWatch {
         check(
                 mine.size() < Math.max(1, budget.repairsMax() * eighths / 8),
                 Check.BUDGET,
-                () -> command + " beside " + mine.size());
+                () -> command + " with " + mine.size() + " already in flight");
         long bytes = bytes(command) + mine.values().stream().mapToLong(this::bytes).sum();
         Map<NodeId, Integer> byNode = new HashMap<>();
         for (RepairScheduled other : mine.values()) {
@@ -109,7 +115,7 @@ final class CommandWatch {
         check(
                 mine.isEmpty() || bytes <= budget.bytesMax(),
                 Check.BUDGET,
-                () -> command + " makes " + bytes + " bytes");
+                () -> command + " brings the total to " + bytes + " bytes");
         for (ShardTarget target : command.targets()) {
             int before = byNode.getOrDefault(target.node(), 0);
             check(
@@ -118,11 +124,13 @@ final class CommandWatch {
                                     && (before + 1L) * plan.shardSizeBytes()
                                             <= budget.bytesPerNodeMax()),
                     Check.BUDGET,
-                    () -> command + " beside " + before + " there");
+                    () -> command + " with " + before + " already in flight to that node");
         }
     }
 
-    /** Whether more losses are survived than any so many shards survive. */
+    /**
+ * Returns whether the chunk survives more losses than the worst set of this many shards does.
+ */
     private boolean isMoreThan(RepairRow row, int shards) {
         int all = (1 << plan.total()) - 1;
         int left = all & ~RowShape.mask(row.missing());
@@ -137,7 +145,9 @@ final class CommandWatch {
         return (long) plan.shardSizeBytes() * (read + command.targets().size());
     }
 
-    /** No node ends up as the only one with two indexes, no datacenter with more than it may. */
+    /**
+ * Checks that no node becomes the sole holder of two shards and that no datacenter exceeds its limit.
+ */
     private void places(RepairRow row, RepairScheduled command) {
         Map<Integer, Set<NodeId>> copies = new TreeMap<>();
         for (ShardHolder holder : row.survey().holders()) {

@@ -12,18 +12,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows as arrays, and as objects only where an array does not say the same: a row is compressed
- * when what comes out again is equal to it. So a chunk that is whole takes some 50 bytes, one that
- * waits for its repair no more, and one under repair is an object.
+ * Stores rows in primitive arrays, and as objects only if the arrays cannot reproduce them exactly. A chunk that is fully redundant or awaiting repair takes about 50 bytes; one under repair is an object.
  */
 final class CompactRows implements Rows {
     private final RowShape shape;
     private final ShardTable places;
 
-    /** Bit i: index i was told missing. */
+    /**
+ * Bit i is set if shard i was last reported missing.
+ */
     private final char[] told;
 
-    /** Of a compressed row of repair; 0 where there is none. */
+    /**
+ * The start time of each compressed repair row, or 0 if there is none.
+ */
     private final long[] sinceMs;
 
     private final long[] dueMs;
@@ -49,7 +51,7 @@ final class CompactRows implements Rows {
 
     @Override
     public void put(int chunk, ChunkRow row) {
-        RepairRow repair = repair(chunk); // of the places as they were
+        RepairRow repair = repair(chunk); // Decompress it before the locations change.
         places(chunk, row.holders());
         chunkObjects.remove(chunk);
         if (shape.fits(row)) {

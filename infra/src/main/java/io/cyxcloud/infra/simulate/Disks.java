@@ -6,12 +6,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What is on disks, whatever the log says of it. One thread. */
+/**
+ * The shards that are really on the simulated disks, regardless of the log. Not thread-safe.
+ */
 final class Disks {
-    /** A shard on a node. */
+    /**
+ * A shard on a node.
+ */
     record Place(int chunk, int index, SimNode node) {}
 
-    /** Every disk of a node. */
+    /**
+ * Selects every disk of a node.
+ */
     static final int ALL = -1;
 
     private final Agenda agenda;
@@ -23,10 +29,14 @@ final class Disks {
     private final NodeChunks byNode = new NodeChunks();
     private final Map<Long, Long> rottenMs = new HashMap<>();
 
-    /** Of each chunk; shards on nodes that are only away count. */
+    /**
+ * Per chunk. Shards on temporarily unavailable nodes count.
+ */
     private final byte[] left;
 
-    /** Chunks that cannot be whole again. */
+    /**
+ * Chunks that can no longer be decoded.
+ */
     private final BitSet lost = new BitSet();
 
     private boolean[] none = new boolean[0];
@@ -53,7 +63,9 @@ final class Disks {
         }
     }
 
-    /** Chunks that have a shard on a node, or had one; some more than once. */
+    /**
+ * Returns the chunks that have or had a shard on each node. A chunk may appear more than once.
+ */
     NodeChunks byNode() {
         return byNode;
     }
@@ -62,12 +74,16 @@ final class Disks {
         return places.has(chunk, index, node.number);
     }
 
-    /** Shards that some disk has. */
+    /**
+ * Returns the number of the chunk's shards that exist on some disk.
+ */
     int leftCount(int chunk) {
         return left[chunk];
     }
 
-    /** Indexes that a node that is up has. */
+    /**
+ * Returns the mask of shards held by nodes that are up.
+ */
     int readable(int chunk) {
         int[] mask = new int[1];
         places.each(
@@ -80,7 +96,9 @@ final class Disks {
         return mask[0];
     }
 
-    /** It is durable there. */
+    /**
+ * Stores a shard durably on a node.
+ */
     void store(int chunk, int index, SimNode node) {
         int before = mask(chunk);
         if ((before & 1 << index) == 0) {
@@ -94,7 +112,9 @@ final class Disks {
         count(chunk);
     }
 
-    /** All of it, or what is on one disk: what was lost. */
+    /**
+ * Loses one disk of a node, or {@link #ALL}, and returns the lost copies.
+ */
     List<Place> lose(SimNode node, int disk) {
         List<Place> lost = new ArrayList<>();
         for (int i = 0; i < byNode.count(node.number); i++) {
@@ -120,13 +140,17 @@ final class Disks {
         remove(place);
     }
 
-    /** Whether it is there or not. */
+    /**
+ * Removes a copy if it exists.
+ */
     void remove(Place place) {
         places.set(place.chunk(), place.index(), place.node().number, false);
         count(place.chunk());
     }
 
-    /** Chunks that cannot be whole again: too little is left of them. */
+    /**
+ * Returns the number of chunks that can no longer be decoded.
+ */
     int lostCount() {
         return lost.cardinality();
     }
@@ -153,7 +177,9 @@ final class Disks {
         return places.left(chunk, none);
     }
 
-    /** When the last of its copies went. */
+    /**
+ * Returns when the shard's last copy was lost.
+ */
     private long lostMs(int chunk, int index) {
         long[] lastMs = {rottenMs.getOrDefault(key(chunk, index), 0L)};
         places.each(

@@ -3,8 +3,7 @@ package io.cyxcloud.infra.simulate;
 import java.util.Arrays;
 
 /**
- * When chunks of one task and urgency are due, the longest first: eight bytes each. An entry is
- * never taken out: whoever takes it sees whether it is still true. One thread.
+ * A min-heap of the due times of one task's chunks at one urgency, with eight bytes per entry. Stale entries stay in the heap, so the consumer must validate each one. Not thread-safe.
  */
 final class DueQueue {
     private static final int CHUNK_BITS = 24;
@@ -29,12 +28,16 @@ final class DueQueue {
         return size == 0;
     }
 
-    /** Of the first. */
+    /**
+ * Returns the due time of the first entry.
+ */
     long dueMs() {
         return heap[0] >>> CHUNK_BITS;
     }
 
-    /** Of the first. */
+    /**
+ * Returns the chunk of the first entry.
+ */
     int chunk() {
         return (int) (heap[0] & (1 << CHUNK_BITS) - 1);
     }

@@ -9,13 +9,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How durable a chunk is by the times that a run measured: what goes in, and what comes out. Pure.
- *
- * @param model what goes in
- * @param measuredStates numbers of lost shards of which times were measured; the others take those
- *     of the next lower one, which is pessimistic: the more is lost, the sooner it is repaired
- * @param markovYears mean years until a chunk is lost
- * @param monteCarlo the same, and how sure
+ * A chunk durability estimate based on the repair times that a run measured. Pure.
+ * @param model the inputs of the estimate
+ * @param measuredStates the lost-shard counts for which repair times were measured; other counts use the next lower one, which is pessimistic because larger losses are repaired sooner
+ * @param markovYears the mean years until a chunk is lost, from the Markov chain
+ * @param monteCarlo the same quantity from Monte Carlo simulation, with its error
  */
 public record DurabilityEstimate(
         FailureModel model,
@@ -25,7 +23,9 @@ public record DurabilityEstimate(
     private static final int SAMPLES = 400;
     private static final int CYCLES = 400_000;
 
-    /** Of a run; empty when it lost nothing, and so measured nothing. */
+    /**
+ * Estimates durability from a run. Returns empty if the run lost no shard and so measured nothing.
+ */
     static Optional<DurabilityEstimate> of(SimulationOutcome outcome) {
         SimulationPlan plan = outcome.plan();
         RedundancyScheme scheme = plan.storageClass().scheme();
@@ -37,7 +37,7 @@ public record DurabilityEstimate(
         List<List<Double>> samples = new ArrayList<>();
         List<Integer> measured = new ArrayList<>();
         Durations last = restored[1];
-        int survived = scheme.family().lossesSurvived(); // whichever they are: pessimistic for LRC
+        int survived = scheme.family().lossesSurvived(); // This is the worst case, which is pessimistic for LRC.
         for (int lost = 1; lost <= survived; lost++) {
             if (restored[lost].count() > 0) {
                 last = restored[lost];

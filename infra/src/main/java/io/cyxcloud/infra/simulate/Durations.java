@@ -1,8 +1,7 @@
 package io.cyxcloud.infra.simulate;
 
 /**
- * Durations in ms, within 3 %: a count for each of 32 parts of each power of two, and their exact
- * sum. One thread.
+ * A histogram of durations in ms, accurate to 3%. It has 32 buckets per power of two and keeps the exact sum. Not thread-safe.
  */
 final class Durations {
     private static final int PARTS_BITS = 5;
@@ -31,12 +30,16 @@ final class Durations {
         return count;
     }
 
-    /** 0 when there are none. */
+    /**
+ * Returns the mean, or 0 if the histogram is empty.
+ */
     double meanMs() {
         return count == 0 ? 0 : sumMs / count;
     }
 
-    /** The value that this share of them does not exceed; 0 when there are none. */
+    /**
+ * Returns the value at a quantile, or 0 if the histogram is empty.
+ */
     long quantileMs(double share) {
         long rank = (long) Math.ceil(share * count);
         long seen = 0;

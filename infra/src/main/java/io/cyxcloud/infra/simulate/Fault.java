@@ -6,11 +6,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Something that goes wrong.
- *
- * @param subject number of the node's place, rack, datacenter or process
- * @param durationMs 0 of what is for good
- * @param luck for what is drawn when it happens
+ * A fault to inject.
+ * @param subject the index of the affected node slot, rack, datacenter or process
+ * @param durationMs the duration, or 0 for a permanent fault
+ * @param luck the source of random choices made when the fault occurs
  */
 record Fault(long atMs, Kind kind, int subject, long durationMs, long luck) {
     enum Kind {
@@ -39,7 +38,9 @@ record Fault(long atMs, Kind kind, int subject, long durationMs, long luck) {
     private static final double YEAR_MS = 365.25 * 24 * 3_600_000;
     private static final long SHORTEST_MS = 3_000;
 
-    /** All of a run, from a time on. */
+    /**
+ * Generates all faults of a run, starting at {@code beginMs}.
+ */
     static List<Fault> draw(SimulationPlan plan, long beginMs) {
         List<Fault> faults = new ArrayList<>();
         int racks = plan.racks() * plan.datacenters();

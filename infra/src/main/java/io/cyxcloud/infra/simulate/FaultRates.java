@@ -1,20 +1,19 @@
 package io.cyxcloud.infra.simulate;
 
 /**
- * How often things go wrong, a year; each as a Poisson process.
- *
- * @param nodeLosses of one node: it never comes back, and another takes its place
- * @param diskLosses of one node: one of its disks is empty from then on
- * @param rotten of one node: single shards that scrubbing finds corrupt
- * @param nodeOutages of one node: it is gone for a while, and keeps what it holds
- * @param flaps of one node: a series of short outages
- * @param slowdowns of one node: everything takes ten times as long, for a while
- * @param rackOutages of one rack
- * @param datacenterOutages of one datacenter
- * @param rackLosses of one rack: all its nodes at once, for good
- * @param cutOffs of the cluster: more than a third of the nodes is not heard
- * @param logPauses of the cluster: no record is read for a while
- * @param repairRestarts of one repair process or agent: what it was at is taken up by another
+ * Fault rates per year. Each kind of fault is a Poisson process.
+ * @param nodeLosses per node: the node is lost permanently and later replaced
+ * @param diskLosses per node: one disk loses all its data
+ * @param rotten per node: scrubbing finds a corrupt shard
+ * @param nodeOutages per node: the node is temporarily down and keeps its data
+ * @param flaps per node: a series of short outages
+ * @param slowdowns per node: operations temporarily take ten times as long
+ * @param rackOutages per rack
+ * @param datacenterOutages per datacenter
+ * @param rackLosses per rack: all its nodes are lost permanently at once
+ * @param cutOffs per cluster: more than a third of the nodes cannot reach the log
+ * @param logPauses per cluster: no record is delivered for a while
+ * @param repairRestarts per repair process or agent: another one takes over its work
  */
 public record FaultRates(
         double nodeLosses,

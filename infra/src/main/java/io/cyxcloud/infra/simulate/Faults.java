@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.LongConsumer;
 
-/** Lets things go wrong, and ends what is for a while. One thread. */
+/**
+ * Injects faults and ends the temporary ones. Not thread-safe.
+ */
 final class Faults {
     private static final long REBOOT_MS = 5_000;
     private static final double CUT_OFF_SHARE = 0.45;
@@ -18,16 +20,17 @@ final class Faults {
     private final List<RepairTask> tasks;
     private final RepairAgents agents;
 
-    /** By place: who stands there now. */
+    /**
+ * The node that currently occupies each slot.
+ */
     private final int[] standing;
 
     private int pending;
 
     /**
-     * Nothing is wrong yet.
-     *
-     * @param expected takes the times at which nodes will change, before they do
-     */
+ * Creates an injector.
+ * @param expected receives, in advance, the times at which nodes will change state
+ */
     Faults(
             World world,
             NodeWords words,
@@ -66,7 +69,9 @@ final class Faults {
         }
     }
 
-    /** Whether nothing is wrong any more, nor will be. */
+    /**
+ * Returns whether all faults have ended and no more are scheduled.
+ */
     boolean areOver() {
         return pending == 0;
     }
@@ -106,7 +111,7 @@ final class Faults {
     private void lose(int place) {
         SimNode node = world.fleet().node(standing[place]);
         if (node.isLost()) {
-            return; // and not replaced yet
+            return; // The node has not been replaced yet.
         }
         node.lose(world.nowMs());
         world.disks().lose(node, Disks.ALL);
@@ -212,7 +217,9 @@ final class Faults {
         }
     }
 
-    /** Nodes change then. */
+    /**
+ * Schedules a step that changes the state of nodes.
+ */
     private void later(long ms, Agenda.Step step) {
         pending++;
         expected.accept(world.nowMs() + ms);

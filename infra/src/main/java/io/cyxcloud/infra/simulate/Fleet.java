@@ -7,7 +7,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The machines there are, whether members know of each other or not. One thread. */
+/**
+ * All simulated machines, whether or not membership knows of them. Not thread-safe.
+ */
 final class Fleet {
     private final SimulationPlan plan;
     private final List<SimNode> nodes = new ArrayList<>();
@@ -40,7 +42,7 @@ final class Fleet {
     SimNode node(NodeId id) {
         SimNode node = byId.get(id);
         if (node == null) {
-            throw new IllegalStateException("there is no node " + id);
+            throw new IllegalStateException("unknown node " + id);
         }
         return node;
     }

@@ -7,17 +7,18 @@ import java.util.Map;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Every row as it is: some kilobytes a chunk. */
+/**
+ * Stores every row as an object, which takes a few kilobytes per chunk.
+ */
 final class FullRows implements Rows {
     private final IntFunction<ChunkRow> placed;
     private final Map<Integer, ChunkRow> chunks = new HashMap<>();
     private final Map<Integer, RepairRow> repairs = new HashMap<>();
 
     /**
-     * Before anything happens.
-     *
-     * @param placed rows of chunks to which nothing has happened
-     */
+ * Creates the initial state.
+ * @param placed returns the row of a chunk as first placed
+ */
     FullRows(IntFunction<ChunkRow> placed) {
         this.placed = placed;
     }

@@ -5,9 +5,10 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** A digest of all that happened, in its order. One thread. */
+/**
+ * A digest of all simulated events, in order. Not thread-safe.
+ */
 final class History {
-    /** What happened. */
     enum Kind {
         NODE_EVENT(1),
         WORD(2),
@@ -32,7 +33,7 @@ final class History {
         try {
             digest = MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is unavailable", e);
         }
     }
 
@@ -47,7 +48,9 @@ final class History {
         return count;
     }
 
-    /** Ends it. */
+    /**
+ * Finishes the digest and returns it in hex.
+ */
     String digest() {
         return HexFormat.of().formatHex(digest.digest());
     }

@@ -1,20 +1,32 @@
 package io.cyxcloud.infra.simulate;
 
-/** What is counted and timed in a run. One thread. */
+/**
+ * The counters and timings of a run. Not thread-safe.
+ */
 final class Measured {
-    /** Points of a plot. */
+    /**
+ * The number of points in a plot.
+ */
     private static final int SPANS = 1_000;
 
-    /** From a node's silence until it is failed. */
+    /**
+ * The time from a node going silent until it is marked failed.
+ */
     final Durations detection = new Durations();
 
-    /** From the loss of a shard's last copy until it is on a disk again, by shards then lost. */
+    /**
+ * The time from the loss of a shard's last copy until it is stored again, indexed by the number of shards then lost.
+ */
     final Durations[] restored;
 
-    /** As the disks are: nodes that are away count. */
+    /**
+ * Redundancy on the disks, where temporarily unavailable nodes count.
+ */
     final Timeline onDisks;
 
-    /** As the log says: nodes that failed do not count until they return. */
+    /**
+ * Redundancy according to the log, where failed nodes do not count until they return.
+ */
     final Timeline told;
 
     long commands;
@@ -58,7 +70,9 @@ final class Measured {
         restored[missing].add(ms);
     }
 
-    /** Of all, however many were lost. */
+    /**
+ * Returns all repair times, regardless of how many shards were lost.
+ */
     Durations allRestored() {
         Durations all = new Durations();
         for (Durations some : restored) {

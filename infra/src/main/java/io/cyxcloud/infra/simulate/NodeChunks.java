@@ -2,7 +2,9 @@ package io.cyxcloud.infra.simulate;
 
 import java.util.Arrays;
 
-/** Chunks that have, or had, a shard on a node: four bytes each. One thread. */
+/**
+ * The chunks that have or had a shard on each node, with four bytes per entry. Not thread-safe.
+ */
 final class NodeChunks {
     private int[][] chunks = new int[16][];
     private int[] counts = new int[16];

@@ -10,17 +10,25 @@ import io.cyxcloud.placement.core.membership.MembershipLimits;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Checks what membership says of nodes, by what is true of them. One thread. */
+/**
+ * Checks membership decisions against the true state of the nodes. Not thread-safe.
+ */
 final class NodeWatch {
     private static final MembershipLimits LIMITS = MembershipLimits.DEFAULT;
 
-    /** Nodes whose silence began so close to each other fell silent at once. */
+    /**
+ * Nodes that go silent within this interval count as going silent together.
+ */
     private static final long AT_ONCE_MS = 4_000;
 
-    /** Who is heard again is known to be after this, all at once or not. */
+    /**
+ * Membership notices within this time that a node's heartbeats have resumed.
+ */
     private static final long MOMENT_MS = 2_000;
 
-    /** Late heartbeats and ticks, on top of the silence itself. */
+    /**
+ * Allowance for late heartbeats and ticks.
+ */
     private static final long SLACK_MS = 6_000;
 
     private final Agenda agenda;
@@ -36,7 +44,9 @@ final class NodeWatch {
         this.measured = measured;
     }
 
-    /** They were decided, and are in the map. */
+    /**
+ * Checks node events that have been applied to the cluster map.
+ */
     void decided(List<NodeEvent> events, Pulse pulse) {
         for (NodeEvent event : events) {
             SimNode node = fleet.node(event.node());
@@ -81,7 +91,9 @@ final class NodeWatch {
         return count >= LIMITS.massNodesMin() && count * 3 > map.nodes().size();
     }
 
-    /** At each tick: who is silent has failed by now, unless too many are. */
+    /**
+ * Checks at each tick that silent nodes have been failed in time, except during a mass silence.
+ */
     void ticked(ClusterMap map) {
         long nowMs = agenda.nowMs();
         if (nowMs - log.unreadUntilMs() < 2 * SLACK_MS + LIMITS.failedAfterMs()) {
@@ -99,12 +111,12 @@ final class NodeWatch {
             }
         }
         if (silent * 3 > map.nodes().size() - silent) {
-            manySilentMs = nowMs; // they are held, and let go when the others are heard
+            manySilentMs = nowMs; // Failures are deferred until the other nodes' heartbeats resume.
         }
         check(
                 !late || nowMs - manySilentMs <= SLACK_MS,
                 Check.DETECTION,
-                () -> "some node is silent for too long");
+                () -> "a silent node was not marked failed in time");
     }
 
     private void check(boolean holds, Check check, Supplier<String> what) {

@@ -16,8 +16,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * What nodes say of their shards. A node that cannot reach the log keeps its words until it does,
- * in their order; one that is lost takes them with it; now and then a word comes twice. One thread.
+ * Simulates the shard events that nodes emit. A node that cannot reach the log buffers its events in order, and a lost node loses them. Some events are duplicated. Not thread-safe.
  */
 final class NodeWords {
     private static final double TWICE_SHARE = 0.01;
@@ -39,7 +38,9 @@ final class NodeWords {
         reader = reads;
     }
 
-    /** Whether some node has something left to say. */
+    /**
+ * Returns whether no node has events left to emit.
+ */
     boolean isAtRest() {
         return reports == 0
                 && kept.entrySet().stream()
@@ -70,7 +71,9 @@ final class NodeWords {
                         world.nowMs()));
     }
 
-    /** A disk is lost: its shards are reported one after the other. */
+    /**
+ * Reports the shards of a lost disk as missing, in batches.
+ */
     void missing(List<Place> places) {
         reports++;
         report(places, 0);
@@ -97,7 +100,9 @@ final class NodeWords {
         }
     }
 
-    /** It reaches the log again. */
+    /**
+ * Flushes the buffered events of a node that can reach the log again.
+ */
     void heardAgain(SimNode node) {
         List<ShardEvent> events = kept.remove(node.number);
         if (events != null) {
@@ -105,7 +110,9 @@ final class NodeWords {
         }
     }
 
-    /** A node is told to delete a copy; one that does not hear the log reads it when it does. */
+    /**
+ * Delivers a delete command. A node that cannot reach the log executes it after it reconnects.
+ */
     void delete(Place place) {
         SimNode node = place.node();
         if (node.isHeard()) {

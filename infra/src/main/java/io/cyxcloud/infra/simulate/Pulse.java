@@ -13,19 +13,16 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * Heartbeats, one by one, and ticks into membership; but only around changes.
- *
- * <p>While nodes that are heard count as healthy and those that are not as failed, heartbeats and
- * ticks change nothing but the time at which each node was heard last. So they are left out from
- * {@link #MARGIN_MS} after the last change to as long before the next, which is known. The first
- * tick then takes the gap for a sleep of its own and gives every node its full time anew; that has
- * worn off before the change comes, because the margin is longer than any silence that counts. One
- * thread.
+ * Feeds individual heartbeats and ticks to membership, but only around state changes. Not thread-safe.
+ * 
+ * <p>While the cluster map matches the nodes' true state, heartbeats and ticks only update each node's last-heard time. They are therefore skipped from {@link #MARGIN_MS} after one change until the same margin before the next, whose time is known. Membership treats the gap as its own pause and restarts every node's timeout. That effect ends before the change, because the margin exceeds every timeout.
  */
 final class Pulse {
     static final long TICK_MS = 250;
 
-    /** More than the silence after which a node fails, and the window of a mass silence. */
+    /**
+ * Exceeds the node failure timeout and the mass silence window.
+ */
     static final long MARGIN_MS = 20_000;
 
     private static final long BEAT_MS = 1_000;
@@ -34,12 +31,18 @@ final class Pulse {
     private static final double LATE_SHARE = 0.01;
     private static final double LOST_SHARE = 0.002;
 
-    /** Who hears what membership says. */
+    /**
+ * Receives membership decisions.
+ */
     interface Ear {
-        /** Node events, which are in the map. */
+        /**
+ * Called with node events that have been applied to the cluster map.
+ */
         void decided(List<NodeEvent> events);
 
-        /** A tick has passed. */
+        /**
+ * Called after each tick.
+ */
         void ticked();
     }
 
@@ -66,10 +69,9 @@ final class Pulse {
     private int beats;
 
     /**
-     * Asleep.
-     *
-     * @param everyBeat never to leave anything out
-     */
+ * Creates an idle instance.
+ * @param everyBeat whether to simulate every heartbeat instead of skipping quiet periods
+ */
     Pulse(
             Agenda agenda,
             Fleet fleet,
@@ -98,17 +100,23 @@ final class Pulse {
         return membership.heldCount();
     }
 
-    /** When a heartbeat of it was read last. */
+    /**
+ * Returns when the node's last heartbeat was consumed.
+ */
     long heardMs(SimNode node) {
         return node.number < heardMs.length ? heardMs[node.number] : 0;
     }
 
-    /** Heartbeats that were simulated one by one. */
+    /**
+ * Returns the number of heartbeats simulated individually.
+ */
     int beatCount() {
         return beats;
     }
 
-    /** A node will change then. */
+    /**
+ * Announces that a node will change state at this time.
+ */
     void expect(long atMs) {
         agenda.at(atMs - MARGIN_MS, () -> stayAwake(atMs + MARGIN_MS));
     }
@@ -164,7 +172,9 @@ final class Pulse {
         }
     }
 
-    /** All that it sent since the last step, when the log will be read. */
+    /**
+ * Queues the heartbeats that the node sent since the last step, with their arrival times.
+ */
     private void send(SimNode node, long nowMs) {
         long phaseMs = chance.between(0, BEAT_MS - 1, node.number, 0, 0);
         long sequence = Math.ceilDiv(sentUntil[node.number] - phaseMs, BEAT_MS);
@@ -204,7 +214,9 @@ final class Pulse {
                 0);
     }
 
-    /** Whether every node counts as what it is. */
+    /**
+ * Returns whether the cluster map matches the true state of every node.
+ */
     boolean isSettled() {
         List<SimNode> known = new ArrayList<>();
         for (NodeInfo info : map().nodes()) {

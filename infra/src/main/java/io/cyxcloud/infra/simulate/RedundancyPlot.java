@@ -6,8 +6,7 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Redundancy over time as an SVG: above, the fewest shards that any chunk had left, as the log says
- * and as the disks are; below, how many chunks had how many left, on a logarithmic scale. Pure.
+ * Plots redundancy over time as SVG. The upper panel shows the fewest available shards of any chunk, according to the log and to the disks. The lower panel shows the number of chunks by available shards, on a logarithmic scale. Pure.
  */
 final class RedundancyPlot {
     private static final int WIDTH = 1_000;
@@ -66,7 +65,7 @@ final class RedundancyPlot {
     }
 
     private void lowest() {
-        frame(TOP, "fewest shards left of any chunk");
+        frame(TOP, "fewest available shards of any chunk");
         int floor = Math.max(0, needed - 2);
         for (int left = floor; left <= total; left++) {
             double y = y(TOP, (double) (left - floor) / (total - floor));
@@ -84,13 +83,13 @@ final class RedundancyPlot {
                 span -> (double) (Math.max(floor, span.lowest()) - floor) / (total - floor);
         steps(TOP, measured.told, share, "#2c7fb8");
         steps(TOP, measured.onDisks, share, "#000");
-        legend(TOP, 0, "#2c7fb8", "as the log says");
+        legend(TOP, 0, "#2c7fb8", "in the log");
         legend(TOP, 1, "#000", "on disks");
     }
 
     private void counts() {
         int top = TOP + PANEL + GAP;
-        frame(top, "chunks by shards left, as the log says");
+        frame(top, "chunks by available shards, according to the log");
         double decades = Math.max(1, Math.ceil(Math.log10(outcome.plan().chunks())));
         for (int decade = 0; decade <= decades; decade++) {
             double y = y(top, decade / decades);
@@ -106,7 +105,7 @@ final class RedundancyPlot {
                     outcome.measured().told,
                     span -> Math.log10(Math.max(1.0, (double) span.most(shown))) / decades,
                     colour);
-            legend(top, line++, colour, left < needed ? left + " (lost)" : left + " left");
+            legend(top, line++, colour, left < needed ? left + " (lost)" : left + " available");
         }
     }
 

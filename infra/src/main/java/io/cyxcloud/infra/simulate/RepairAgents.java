@@ -23,18 +23,20 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * What repair agents do: some commands at a time, each asked about first, carried out, and its
- * outcomes written; when an agent dies, its successor begins with the first that had not ended. One
- * thread.
+ * Simulates the repair agents. Each runs a few commands at a time: it checks that the repair is still needed, performs it and writes the outcomes. A crashed agent's successor resumes at the first unfinished command. Not thread-safe.
  */
 final class RepairAgents {
     private static final int AT_ONCE_MAX = 4;
     private static final long QUESTION_MS = 10;
 
-    /** A push or a read that is not answered. */
+    /**
+ * The timeout of a push or a read.
+ */
     private static final long TIMEOUT_MS = 10_000;
 
-    /** Until the group has found that an agent is gone. */
+    /**
+ * The time that the consumer group takes to detect a crashed agent.
+ */
     private static final long TAKEOVER_MS = 10_000;
 
     private static final class Job {
@@ -48,12 +50,16 @@ final class RepairAgents {
         }
     }
 
-    /** One of the group; dies and is succeeded. */
+    /**
+ * A member of the consumer group. It is replaced when it crashes.
+ */
     private static final class Agent {
         final int number;
         final Deque<Job> queue = new ArrayDeque<>();
 
-        /** In their order, from the first that has not ended. */
+        /**
+ * The started jobs in order, from the first unfinished one.
+ */
         final Deque<Job> taken = new ArrayDeque<>();
 
         int running;
@@ -72,11 +78,10 @@ final class RepairAgents {
     private final List<Agent> agents = new ArrayList<>();
 
     /**
-     * All idle.
-     *
-     * @param down as chunk partitions know it
-     * @param reader takes outcomes, by chunk
-     */
+ * Creates idle agents.
+ * @param down the failed nodes, as the chunk partitions know them
+ * @param reader receives each outcome with its chunk number
+ */
     RepairAgents(
             World world,
             NodeWords words,
@@ -95,7 +100,9 @@ final class RepairAgents {
         return agents.stream().allMatch(agent -> agent.taken.isEmpty() && agent.queue.isEmpty());
     }
 
-    /** A command was written. */
+    /**
+ * Delivers a command through the log.
+ */
     void take(int chunk, RepairScheduled command) {
         int partition = World.partition(chunk);
         Agent agent = agents.get(partition);
@@ -109,7 +116,9 @@ final class RepairAgents {
                         });
     }
 
-    /** One of them dies. */
+    /**
+ * Crashes an agent.
+ */
     void crash(int number) {
         Agent agent = agents.get(Math.floorMod(number, agents.size()));
         agent.generation++;
@@ -118,7 +127,7 @@ final class RepairAgents {
             agent.queue.addFirst(new Job(job.chunk, job.command));
         }
         agent.running = 0;
-        agent.isDead = true; // nobody polls until the successor does
+        agent.isDead = true; // Polling resumes when the successor takes over.
         int generation = agent.generation;
         world.agenda()
                 .at(
@@ -170,7 +179,9 @@ final class RepairAgents {
                 });
     }
 
-    /** What cannot be rebuilt of the nodes that answer does not hold up the rest. */
+    /**
+ * Reads the source shards. Targets that cannot be rebuilt from reachable nodes fail without failing the others.
+ */
     private void read(Agent agent, Job job, List<ShardTarget> asked) {
         int readable = world.disks().readable(job.chunk);
         List<ShardTarget> wanted =
@@ -272,7 +283,7 @@ final class RepairAgents {
                 new ShardId(command.shard().chunk(), target.index()),
                 target.node(),
                 command.attempt(),
-                "it is not missing any more",
+                "the shard is no longer missing",
                 world.nowMs());
     }
 
@@ -302,7 +313,9 @@ final class RepairAgents {
         poll(agent);
     }
 
-    /** Unless the agent is dead by then. */
+    /**
+ * Schedules a step that is skipped if the agent crashes first.
+ */
     private void later(Agent agent, long ms, Agenda.Step step) {
         int generation = agent.generation;
         world.agenda()

@@ -26,9 +26,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a repair processor does for one partition: folds words and outcomes, and decides at each
- * tick and whenever a repair has ended about what is due. Ticks at which nothing is due are left
- * out. One thread.
+ * Simulates the repair processor of one partition. It folds chunk events and repair outcomes, and decides on due chunks at each tick and whenever a repair ends. Ticks with nothing due are skipped. Not thread-safe.
  */
 final class RepairTask {
     private static final long TICK_MS = 250;
@@ -48,12 +46,11 @@ final class RepairTask {
     private boolean hasEnded;
 
     /**
-     * Nothing to do yet.
-     *
-     * @param repairer the process it is in
-     * @param load of that process
-     * @param commands takes what is to be done
-     */
+ * Creates an idle task.
+ * @param repairer the index of the repair process that runs the task
+ * @param load that process's budget usage
+ * @param commands receives the repair commands
+ */
     RepairTask(
             World world,
             int repairer,
@@ -66,7 +63,9 @@ final class RepairTask {
         this.share = new RepairShare(load);
     }
 
-    /** A word was read. */
+    /**
+ * Applies a chunk event.
+ */
     void hear(int chunk, ChunkEvent word, long toldMs) {
         RepairRow before = world.rows().repair(chunk);
         become(chunk, before, world.rules().word(before, word, toldMs, world.nowMs()));
@@ -74,7 +73,9 @@ final class RepairTask {
         beginNext();
     }
 
-    /** An outcome was read. */
+    /**
+ * Applies a repair outcome.
+ */
     void hear(int chunk, RepairEvent outcome) {
         RepairRow before = world.rows().repair(chunk);
         if (before != null) {
@@ -90,7 +91,9 @@ final class RepairTask {
         }
     }
 
-    /** The process stops, and the task begins anew from its rows, maybe in another one. */
+    /**
+ * Restarts the task from its rows, possibly in another process.
+ */
     void restart(RepairLoad nowIn) {
         share.endAll();
         load = nowIn;
@@ -203,7 +206,9 @@ final class RepairTask {
         }
     }
 
-    /** Returns whether some chunk has to wait for the budget. */
+    /**
+ * Dispatches the due chunks of one urgency, and returns whether any must wait for budget.
+ */
     private boolean look(Urgency urgency, long nowMs, int looksMax) {
         List<Integer> chunks = take(urgency, nowMs, looksMax);
         for (int i = 0; i < chunks.size(); i++) {
@@ -211,7 +216,7 @@ final class RepairTask {
                 for (int chunk : chunks.subList(i, chunks.size())) {
                     RepairRow row = world.rows().repair(chunk);
                     if (row != null && isIndexed(row)) {
-                        queue(urgency(row)).add(row.dueMs(), chunk); // it keeps its place
+                        queue(urgency(row)).add(row.dueMs(), chunk); // The chunk keeps its position in the queue.
                     }
                 }
                 return true;
@@ -275,7 +280,9 @@ final class RepairTask {
         return print;
     }
 
-    /** How long something more urgent is due already. */
+    /**
+ * Returns how long the oldest more urgent chunk has been due.
+ */
     private long waiting(Urgency than, long nowMs) {
         long longestMs = 0;
         for (Urgency urgency : Urgency.values()) {

@@ -18,7 +18,9 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.IntFunction;
 
-/** What rows of all chunks have in common, and the objects they share. One thread. */
+/**
+ * Builds rows from the fields and immutable objects that all simulated chunks share. Not thread-safe.
+ */
 final class RowShape {
     private static final Comparator<ShardHolder> ORDER =
             Comparator.comparingInt(ShardHolder::index).thenComparing(ShardHolder::node);
@@ -29,7 +31,9 @@ final class RowShape {
     private final IntFunction<NodeId> nodeIds;
     private final Map<Integer, ShardHolder> holders = new HashMap<>();
 
-    /** Places that are shared, by mask of what is missing: there are few of them. */
+    /**
+ * Shared instances, keyed by the mask of missing shards. Few distinct masks occur.
+ */
     private final Map<Integer, ChunkHealth> healths = new HashMap<>();
 
     RowShape(SimulationPlan plan, long mapEpoch, long nowMs, IntFunction<NodeId> nodeIds) {
@@ -50,7 +54,6 @@ final class RowShape {
         return shape.scheme().totalShards();
     }
 
-    /** What sets of a chunk's shards are worth. */
     CodeTable code() {
         return code;
     }
@@ -67,12 +70,16 @@ final class RowShape {
         return (int) id.stream().value().getLeastSignificantBits();
     }
 
-    /** Which node it is, of the names that {@link SimNode} gives. */
+    /**
+ * Returns the node number encoded in a {@link SimNode} id.
+ */
     static int number(NodeId id) {
         return Integer.parseInt(id.value().substring(1));
     }
 
-    /** The row as the folds leave it. */
+    /**
+ * Builds the row that the folds would produce for these locations and missing shards.
+ */
     ChunkRow row(List<ShardHolder> places, int missing) {
         return new ChunkRow(shape, places, total(), false, health(missing), false);
     }
@@ -82,7 +89,9 @@ final class RowShape {
                 shape.storageClass(), shape.scheme(), shape.shardSizeBytes(), places);
     }
 
-    /** Whether {@link #row} would be equal to it, for some places and health. */
+    /**
+ * Returns whether {@link #row} can reproduce this row from some locations and health.
+ */
     boolean fits(ChunkRow row) {
         ChunkHealth told = row.told();
         return shape.equals(row.shape())

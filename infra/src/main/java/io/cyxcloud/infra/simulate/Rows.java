@@ -4,31 +4,42 @@ import io.cyxcloud.events.state.ChunkRow;
 import io.cyxcloud.events.state.RepairRow;
 import org.jspecify.annotations.Nullable;
 
-/** The rows that the real folds work on, by number of the chunk. One thread. */
+/**
+ * Stores the rows that the production folds operate on, by chunk number. Not thread-safe.
+ */
 interface Rows {
-    /** What the chunk plane knows of it. */
+    /**
+ * Returns the chunk partition's row.
+ */
     ChunkRow chunk(int chunk);
 
     void put(int chunk, ChunkRow row);
 
-    /** What repair knows of it; null while it is whole. */
+    /**
+ * Returns the repair row, or null if the chunk is fully redundant.
+ */
     @Nullable RepairRow repair(int chunk);
 
     void put(int chunk, @Nullable RepairRow row);
 
     /**
-     * Whether its health is for certain what was told of it last; false only costs time.
-     *
-     * @param down by node
-     */
+ * Returns true only if the chunk's health certainly equals its last reported health. Returning false is always safe but slower.
+ * @param down whether each node is down, by node number
+ */
     boolean isOldNews(int chunk, boolean[] down);
 
-    /** Whether some shard may have more than one copy. */
+    /**
+ * Returns whether any shard may have more than one copy.
+ */
     boolean mayHaveSpare(int chunk);
 
-    /** Rows of repair. */
+    /**
+ * Returns the number of repair rows.
+ */
     int repairCount();
 
-    /** Rows, of either kind, that are real objects at the moment. */
+    /**
+ * Returns the number of rows of either kind currently stored as objects.
+ */
     int objectCount();
 }

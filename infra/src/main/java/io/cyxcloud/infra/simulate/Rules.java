@@ -36,9 +36,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that the simulator asks of the product: every rule by which something is decided or folded
- * goes through here and nowhere else. Tests put a rule that is wrong in the place of one of these,
- * and see that the simulator notices. One thread.
+ * The simulator's only access to production logic: every decision and fold goes through this class. Tests override one rule with a faulty one to check that the simulator detects it. Not thread-safe.
  */
 class Rules {
     private final RepairDecider decider;
@@ -67,7 +65,9 @@ class Rules {
         return membership.tick(nowMs);
     }
 
-    /** Nodes whose shards do not count. */
+    /**
+ * Returns the nodes whose shards do not count.
+ */
     List<NodeId> down(ClusterMap map) {
         return map.nodes().stream()
                 .filter(node -> !node.health().keepsShards())
@@ -83,7 +83,9 @@ class Rules {
         return ChunkNews.of(chunk, before, after, down);
     }
 
-    /** Copies that may go. */
+    /**
+ * Returns the surplus copies that can be deleted.
+ */
     List<ShardHolder> spare(ChunkRow row, Set<NodeId> down) {
         return ChunkCensus.spare(row, NodesAway.down(down));
     }
@@ -126,22 +128,30 @@ class Rules {
         return share.overdue(nowMs);
     }
 
-    /** Whether some of it can be. */
+    /**
+ * Returns whether any of the chunk's shards can be repaired.
+ */
     boolean isRepairable(RepairRow row) {
         return Urgency.isAny(row);
     }
 
-    /** Of a row that can be repaired. */
+    /**
+ * Returns the urgency of a repairable row.
+ */
     Urgency urgency(RepairRow row) {
         return Urgency.of(row);
     }
 
-    /** In which order a task looks at what is due. */
+    /**
+ * Returns the order in which a task processes urgencies.
+ */
     List<Urgency> order() {
         return List.of(Urgency.values());
     }
 
-    /** Whether an agent rebuilds a shard that it has a command for. */
+    /**
+ * Returns whether an agent should still rebuild a commanded shard.
+ */
     boolean isWanted(ChunkLocation location, ShardTarget target) {
         return location.health().missing().contains(target.index());
     }

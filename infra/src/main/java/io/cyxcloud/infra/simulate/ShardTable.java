@@ -3,18 +3,17 @@ package io.cyxcloud.infra.simulate;
 import java.util.Arrays;
 
 /**
- * Which node has which shard of which chunk, or had: three bytes a shard while each is where it was
- * placed, ten more for each other place. Places are added and never removed. One thread.
- *
- * <pre>
- * placed[chunk * total + index]   node, shared with other tables
- * gone[chunk]                     bit i: the node that index i was placed on does not have it
- * first[chunk], next[entry]       chain of further places; -1 ends it
- * node[entry], index[entry]       index, with bit 7 when the node does not have it any more
- * </pre>
+ * Records which nodes hold or held each shard of each chunk. A shard takes three bytes at its original location and ten more for each additional one. Locations are never removed. Not thread-safe.
+ * 
+ * <ul><li>{@code placed[chunk * total + index]}: the original node; shared with other tables
+ * <li>{@code gone[chunk]}: bit i is set if shard i is gone from its original node
+ * <li>{@code first[chunk], next[entry]}: list of additional locations, ended by -1
+ * <li>{@code nodes[entry], indexes[entry]}: node and shard index; bit 7 marks a copy as gone</ul>
  */
 final class ShardTable {
-    /** Sees each place of a chunk's shards. */
+    /**
+ * Visits each location of a chunk's shards.
+ */
     interface Visitor {
         void place(int index, int node, boolean present, boolean placed);
     }
@@ -33,10 +32,9 @@ final class ShardTable {
     private int entries;
 
     /**
-     * All are where they were placed.
-     *
-     * @param placed node of each shard; not written here
-     */
+ * Starts with every shard at its original location.
+ * @param placed the original node of each shard; not modified
+ */
     ShardTable(int total, short[] placed) {
         this.total = total;
         this.placed = placed;
@@ -50,7 +48,9 @@ final class ShardTable {
         return placed[chunk * total + index];
     }
 
-    /** Further places than those of the placement? */
+    /**
+ * Returns whether every shard is at its original location and nowhere else.
+ */
     boolean isAsPlaced(int chunk) {
         return gone[chunk] == 0 && first[chunk] == NONE;
     }
@@ -74,7 +74,9 @@ final class ShardTable {
         return at != NONE && (indexes[at] & GONE_BIT) == 0;
     }
 
-    /** Indexes that are present on a node that does not count as down. */
+    /**
+ * Returns the mask of shards that are present on a node that is not down.
+ */
     int left(int chunk, boolean[] down) {
         int left = 0;
         for (int index = 0; index < total; index++) {
@@ -90,7 +92,9 @@ final class ShardTable {
         return left;
     }
 
-    /** Returns whether the place is new. */
+    /**
+ * Sets whether a node holds a shard, and returns whether the location is new.
+ */
     boolean set(int chunk, int index, int node, boolean present) {
         if (placedOn(chunk, index) == node) {
             int bit = 1 << index;

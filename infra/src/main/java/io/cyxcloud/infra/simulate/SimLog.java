@@ -4,9 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The event log, as far as time goes: a record is read a while after it was written, and the
- * records of one line (a partition, or one writer's part of it) in the order in which they were
- * written. One thread.
+ * Simulates the timing of the event log. Each record is delivered after a delay. Records with the same ordering key (a partition, or one writer's records in it) keep their order. Not thread-safe.
  */
 final class SimLog {
     private static final long DELAY_MS_MIN = 2;
@@ -25,7 +23,9 @@ final class SimLog {
         this.chance = chance;
     }
 
-    /** What the lines are of. */
+    /**
+ * The simulated topics.
+ */
     enum Topic {
         NODES_DOWN(0),
         SHARDS(1),
@@ -42,12 +42,16 @@ final class SimLog {
         }
     }
 
-    /** Writes a record now. */
+    /**
+ * Writes a record now.
+ */
     void write(Topic topic, long line, Agenda.Step read) {
         write(topic, line, 0, read);
     }
 
-    /** Writes a record, so much later. */
+    /**
+ * Writes a record after {@code afterMs}.
+ */
     void write(Topic topic, long line, long afterMs, Agenda.Step read) {
         long number = records++;
         boolean late = chance.uniform(topic.number, number, 10) < LATE_SHARE;
@@ -62,7 +66,9 @@ final class SimLog {
         agenda.at(atMs, read);
     }
 
-    /** When a record that is there is read. */
+    /**
+ * Returns when a record that is available at the given time is delivered.
+ */
     long readMs(long thereMs) {
         return Math.max(thereMs, unreadUntilMs);
     }
@@ -71,12 +77,16 @@ final class SimLog {
         return agenda.nowMs() >= unreadUntilMs;
     }
 
-    /** Nothing is read until then. */
+    /**
+ * Suspends delivery until the given time.
+ */
     void pause(long untilMs) {
         unreadUntilMs = Math.max(unreadUntilMs, untilMs);
     }
 
-    /** Until when nothing was read, the last time. */
+    /**
+ * Returns the end of the most recent pause.
+ */
     long unreadUntilMs() {
         return unreadUntilMs;
     }

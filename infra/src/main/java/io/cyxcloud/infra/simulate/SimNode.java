@@ -5,12 +5,16 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeLocation;
 import java.util.Arrays;
 
-/** What is true of a node, whoever knows it. One thread. */
+/**
+ * The true state of a simulated node, regardless of how the cluster sees it. Not thread-safe.
+ */
 final class SimNode {
     static final long CAPACITY_BYTES = 100L << 40;
     private static final int PORT = 7_000;
 
-    /** Of everything at a slow node. */
+    /**
+ * The factor by which a slow node's operations take longer.
+ */
     private static final int SLOW_FACTOR = 10;
 
     final int number;
@@ -18,7 +22,9 @@ final class SimNode {
     final NodeLocation location;
     final NodeEndpoint endpoint;
 
-    /** By disk; {@link Long#MAX_VALUE} for sound ones. */
+    /**
+ * Indexed by disk; {@link Long#MAX_VALUE} if the disk was never lost.
+ */
     private final long[] diskLostMs;
 
     private final boolean[] diskEmpty;
@@ -42,12 +48,16 @@ final class SimNode {
         this.startedMs = startedMs;
     }
 
-    /** Whether peers reach it. */
+    /**
+ * Returns whether peers can reach the node.
+ */
     boolean isUp() {
         return outages == 0 && !isLost();
     }
 
-    /** Whether the log hears it. */
+    /**
+ * Returns whether the node can reach the log.
+ */
     boolean isHeard() {
         return isUp() && cutOffs == 0;
     }
@@ -56,19 +66,23 @@ final class SimNode {
         return lostMs != Long.MAX_VALUE;
     }
 
-    /** When it was lost for good; {@link Long#MAX_VALUE} when it was not. */
+    /**
+ * Returns when the node was lost permanently, or {@link Long#MAX_VALUE} if it was not.
+ */
     long lostMs() {
         return lostMs;
     }
 
-    /** Since when the log does not hear it; {@link Long#MAX_VALUE} while it does. */
+    /**
+ * Returns when the node stopped reaching the log, or {@link Long#MAX_VALUE} if it reaches it.
+ */
     long silentSinceMs() {
         return silentSinceMs;
     }
 
     /**
-     * Since when it was silent, if it is or was until a moment ago; else {@link Long#MAX_VALUE}.
-     */
+ * Returns the start of the current silence, or of one that ended within the window. Otherwise returns {@link Long#MAX_VALUE}.
+ */
     long justSilentSinceMs(long nowMs, long momentMs) {
         boolean isPast = silentSinceMs == Long.MAX_VALUE && nowMs - heardAgainMs > momentMs;
         return isPast ? Long.MAX_VALUE : lastSilentSinceMs;
@@ -78,7 +92,9 @@ final class SimNode {
         return startedMs;
     }
 
-    /** Whether a disk waits for being replaced. */
+    /**
+ * Returns whether a disk is awaiting replacement.
+ */
     boolean isDegraded() {
         for (boolean empty : diskEmpty) {
             if (empty) {
@@ -92,7 +108,9 @@ final class SimNode {
         return slowdowns > 0 ? SLOW_FACTOR : 1;
     }
 
-    /** The disk of a chunk's shard there. */
+    /**
+ * Returns the disk that holds this node's shard of a chunk.
+ */
     int diskOf(int chunk) {
         return (chunk ^ number) % diskLostMs.length;
     }
@@ -101,7 +119,9 @@ final class SimNode {
         return diskLostMs.length;
     }
 
-    /** When a disk was lost the last time. */
+    /**
+ * Returns when the disk was last lost.
+ */
     long diskLostMs(int disk) {
         return diskLostMs[disk];
     }

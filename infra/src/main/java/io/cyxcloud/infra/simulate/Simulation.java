@@ -18,20 +18,20 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run: nodes join, chunks are there, things go wrong for a while, and then the cluster is left
- * alone until it is whole. The same plan has the same history. One thread.
+ * One deterministic simulation run. Nodes join, chunks are placed, faults are injected for a period, and the cluster then runs until it is fully repaired. The same plan always yields the same history. Not thread-safe.
  */
 public final class Simulation {
     private static final long BEGIN_MS = 1_000_000;
     private static final long DAY_MS = 86_400_000;
 
     /**
-     * Placements that are really computed; with more chunks than that, several have the nodes of
-     * one. What is decided later is decided for each chunk.
-     */
+ * The number of placements actually computed. Further chunks reuse them, but later decisions are still made per chunk.
+ */
     private static final int PLACEMENTS_MAX = 20_000;
 
-    /** Waits of any kind are shorter: leases, pauses, lacking targets. */
+    /**
+ * Longer than any legitimate wait for a lease, a backoff or a target.
+ */
     private static final long STUCK_MS = 2 * 3_600_000;
 
     private static final long LOOK_MS = 10_000;
@@ -55,11 +55,10 @@ public final class Simulation {
     }
 
     /**
-     * For tests.
-     *
-     * @param compact whether rows are compressed
-     * @param everyBeat whether each heartbeat is simulated
-     */
+ * Creates a simulation for tests.
+ * @param compact whether rows are compressed
+ * @param everyBeat whether every heartbeat is simulated
+ */
     Simulation(
             SimulationPlan plan,
             Function<SimulationPlan, Rules> rules,
@@ -99,12 +98,11 @@ public final class Simulation {
     }
 
     /**
-     * Runs it.
-     *
-     * @param progress told now and then
-     * @throws IllegalArgumentException when the chunks cannot be placed
-     * @throws IllegalStateException when a check fails
-     */
+ * Runs the simulation.
+ * @param progress receives periodic progress lines
+ * @throws IllegalArgumentException if the chunks cannot be placed
+ * @throws IllegalStateException if an invariant is violated
+ */
     public SimulationOutcome run(Consumer<String> progress) {
         pulse.expect(BEGIN_MS);
         runUntil(BEGIN_MS + 2 * Pulse.MARGIN_MS, _ -> {});
@@ -249,7 +247,9 @@ public final class Simulation {
         while (agenda.next(untilMs)) {}
     }
 
-    /** Nothing goes wrong any more. Returns how long it took until all was whole. */
+    /**
+ * Runs until all recoverable chunks are fully redundant, and returns how long that took.
+ */
     private long untilQuiet(World world, BooleanSupplier isOver, BooleanSupplier rests) {
         long beginMs = agenda.nowMs();
         int least = Integer.MAX_VALUE;
@@ -267,15 +267,13 @@ public final class Simulation {
             }
             if (agenda.nowMs() - progressMs > STUCK_MS) {
                 throw new Violation(
-                        Check.HEALED, agenda.nowMs(), left + " chunks are not whole, and no fewer");
+                        Check.HEALED, agenda.nowMs(), "repair has stalled with " + left + " degraded chunks");
             }
             runUntil(agenda.nowMs() + LOOK_MS, _ -> {});
         }
     }
 
     private String progress(long passedMs, World world) {
-        return "day %d: %d chunks not whole, lowest %d left"
-                .formatted(
-                        passedMs / DAY_MS, world.rows().repairCount(), measured.onDisks.lowest());
+        return "day %d: %d degraded chunks, lowest redundancy %d shards".formatted(passedMs / DAY_MS, world.rows().repairCount(), measured.onDisks.lowest());
     }
 }

@@ -1,12 +1,11 @@
 package io.cyxcloud.infra.simulate;
 
 /**
- * What came of a run in which every check held.
- *
- * @param faults things that went wrong
- * @param events entries of the history
- * @param digest of the history: equal for equal plans
- * @param quietMs from the last fault until all was whole
+ * The result of a run in which every invariant held.
+ * @param faults the number of injected faults
+ * @param events the number of events in the history
+ * @param digest the history digest, which is equal for equal plans
+ * @param quietMs the time from the last fault until full redundancy
  */
 public record SimulationOutcome(
         SimulationPlan plan,

@@ -5,16 +5,14 @@ import io.cyxcloud.repair.core.RepairBudget;
 import io.cyxcloud.repair.core.RepairLimits;
 
 /**
- * What is simulated; the same plan has the same history.
- *
- * @param durationMs time in which things go wrong; after it the cluster is left alone until it is
- *     whole
- * @param racks in each datacenter
- * @param disks in each node
- * @param chunkBytes of every chunk
- * @param replaceAfterMs from a loss to the new node or disk
- * @param repairers processes that decide about repairs, each with the budget
- * @param repairBytesPerSecond what one repair reads and writes while nothing is slow
+ * The parameters of a simulation. The same plan always yields the same history.
+ * @param durationMs the period of fault injection, after which the cluster runs until it is repaired
+ * @param racks racks per datacenter
+ * @param disks disks per node
+ * @param chunkBytes the size of every chunk
+ * @param replaceAfterMs the delay until a lost node or disk is replaced
+ * @param repairers the number of repair processes, each with its own budget
+ * @param repairBytesPerSecond the combined read and write rate of one repair when no node is slow
  */
 public record SimulationPlan(
         long seed,
@@ -32,20 +30,26 @@ public record SimulationPlan(
         RepairBudget budget,
         int repairers,
         long repairBytesPerSecond) {
-    /** In a short. */
+    /**
+ * Node numbers must fit in a short.
+ */
     private static final int NODES_MAX = 20_000;
 
-    /** In 24 bits of an entry of what is due. */
+    /**
+ * Chunk numbers must fit in the 24 bits of a {@link DueQueue} entry.
+ */
     private static final int CHUNKS_MAX = 1 << 24;
 
-    /** In one byte and one mask of 16 bits. */
+    /**
+ * Shard sets must fit in a 16-bit mask.
+ */
     private static final int SHARDS_MAX = 16;
 
     public SimulationPlan {
         check(durationMs > 0 && replaceAfterMs > 0, "times");
         check(nodes > 0 && nodes <= NODES_MAX, "nodes: 1 to " + NODES_MAX);
         check(chunks > 0 && chunks < CHUNKS_MAX, "chunks: 1 to " + (CHUNKS_MAX - 1));
-        check(datacenters > 0 && datacenters <= nodes, "datacenters: 1 to the nodes");
+        check(datacenters > 0 && datacenters <= nodes, "datacenters: 1 to the number of nodes");
         check(racks > 0 && disks > 0 && chunkBytes > 0, "racks, disks, chunk bytes");
         check(repairers > 0 && repairBytesPerSecond > 0, "repair processes, repair rate");
         check(

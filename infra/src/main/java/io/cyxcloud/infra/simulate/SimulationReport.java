@@ -6,7 +6,9 @@ import java.util.Formatter;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What a run came to, as text, as JSON and as a plot. Pure. */
+/**
+ * Formats a simulation outcome as text, JSON or an SVG plot. Pure.
+ */
 public final class SimulationReport {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final double GIB = 1L << 30;
@@ -28,7 +30,7 @@ public final class SimulationReport {
         Measured m = outcome.measured();
         line(out, "faults")
                 .format(
-                        "%,d, of them %,d nodes and %,d disks for good",
+                        "%,d, including %,d nodes and %,d disks lost permanently",
                         outcome.faults(), m.nodeLosses, m.diskLosses);
         line(out, "time to detection")
                 .format("%s; %,d nodes", times(m.detection), m.detection.count());
@@ -36,7 +38,7 @@ public final class SimulationReport {
         line(out, "time to repair").format("%s; %,d shards", times(all), all.count());
         for (int lost = 1; lost < m.restored.length; lost++) {
             if (m.restored[lost].count() > 0) {
-                line(out, "  while " + lost + " lost")
+                line(out, "  with " + lost + " lost")
                         .format(
                                 "%s; %,d shards",
                                 times(m.restored[lost]), m.restored[lost].count());
@@ -44,8 +46,7 @@ public final class SimulationReport {
         }
         line(out, "repairs")
                 .format(
-                        "%,d commands, %,d shards rebuilt, %,d cancelled, %,d failed, %,d"
-                                + " leases ended",
+                        "%,d commands, %,d shards rebuilt, %,d cancelled, %,d failed, %,d leases expired",
                         m.commands,
                         m.rebuiltShards,
                         m.cancelledShards,
@@ -57,34 +58,33 @@ public final class SimulationReport {
                         m.readBytes / GIB, m.writtenBytes / GIB);
         line(out, "lowest redundancy")
                 .format(
-                        "%d left on disks, %d as the log said",
+                        "%d shards on disks, %d according to the log",
                         m.onDisks.lowest(), m.told.lowest());
         line(out, "chunks lost").format("%,d", m.lostChunks);
-        line(out, "whole again").format("%s after the last fault", time(outcome.quietMs()));
+        line(out, "fully repaired").format("%s after the last fault", time(outcome.quietMs()));
         durability.ifPresentOrElse(
                 estimate -> durability(out, estimate),
                 () ->
                         line(out, "durability")
-                                .format("nothing was lost for good, so nothing is known"));
+                                .format("unknown: no shard was lost permanently"));
         line(out, "history").format("%,d events, digest %s", outcome.events(), outcome.digest());
         return out.toString().stripLeading() + "\n";
     }
 
     private static void durability(Formatter out, DurabilityEstimate estimate) {
-        line(out, "durability, from")
+        line(out, "durability inputs")
                 .format(
-                        "%.4f losses a shard and year; mean repair while 1, 2, ..."
-                                + " lost: %s (measured: %s)",
+                        "%.4f losses per shard-year; mean repair time with 1, 2, ... lost: %s (measured: %s)",
                         estimate.model().lossesPerYear(),
                         means(estimate),
                         estimate.measuredStates());
         line(out, "  Markov chain")
                 .format(
-                        "%.1f nines a chunk and year; one loss in %.3g years",
+                        "%.1f nines per chunk-year; one loss in %.3g years",
                         estimate.markovNines(), estimate.markovYears());
         line(out, "  Monte Carlo")
                 .format(
-                        "%.1f nines a chunk and year; one loss in %.3g years" + " (+- %.0f %%)",
+                        "%.1f nines per chunk-year; one loss in %.3g years (+- %.0f %%)",
                         estimate.monteCarloNines(),
                         estimate.monteCarlo().meanYearsToLoss(),
                         100 * estimate.monteCarlo().relativeError());
@@ -135,7 +135,7 @@ public final class SimulationReport {
         json.put("readBytes", m.readBytes);
         json.put("writtenBytes", m.writtenBytes);
         json.put("lowestOnDisks", m.onDisks.lowest());
-        json.put("lowestTold", m.told.lowest());
+        json.put("lowestReported", m.told.lowest());
         json.put("chunksLost", m.lostChunks);
         json.put("quietMs", outcome.quietMs());
         durability.ifPresent(estimate -> {

@@ -4,11 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How many chunks have how many shards left, over time: of each span the lowest there was, and the
- * most chunks that were not whole. One thread.
+ * Tracks the number of chunks by available shards over time. Each span keeps the lowest redundancy and the peak count at each level. Not thread-safe.
  */
 final class Timeline {
-    /** One span. */
     static final class Span {
         final long beginMs;
         private int lowest;
@@ -20,12 +18,16 @@ final class Timeline {
             this.most = most;
         }
 
-        /** Shards that some chunk had left. */
+        /**
+ * Returns the fewest available shards of any chunk in this span.
+ */
         int lowest() {
             return lowest;
         }
 
-        /** The most chunks that had so many left. */
+        /**
+ * Returns the peak number of chunks with this many available shards.
+ */
         long most(int left) {
             return most[left];
         }
@@ -38,10 +40,9 @@ final class Timeline {
     private int lowest;
 
     /**
-     * All are whole.
-     *
-     * @param spanMs of each part
-     */
+ * Starts with all chunks fully redundant.
+ * @param spanMs the length of each span
+ */
     Timeline(long beginMs, long spanMs, int total, long chunks) {
         this.beginMs = beginMs;
         this.spanMs = Math.max(1, spanMs);
@@ -61,7 +62,9 @@ final class Timeline {
         span.lowest = Math.min(span.lowest, to);
     }
 
-    /** Up to now. */
+    /**
+ * Adds spans up to the given time.
+ */
     void advance(long nowMs) {
         while (nowMs >= spans.getLast().beginMs + spanMs) {
             int now = 0;
@@ -72,12 +75,16 @@ final class Timeline {
         }
     }
 
-    /** Ever. */
+    /**
+ * Returns the fewest available shards that any chunk ever had.
+ */
     int lowest() {
         return lowest;
     }
 
-    /** Chunks with so many left, now. */
+    /**
+ * Returns the current number of chunks with this many available shards.
+ */
     long count(int left) {
         return counts[left];
     }

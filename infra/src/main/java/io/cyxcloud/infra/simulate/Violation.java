@@ -1,6 +1,8 @@
 package io.cyxcloud.infra.simulate;
 
-/** A check failed. */
+/**
+ * Thrown when a simulation violates an invariant.
+ */
 final class Violation extends IllegalStateException {
     private static final long serialVersionUID = 1;
 

@@ -24,11 +24,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks each step of chunks and repairs, as it is made, against what it remembers by itself. It
- * uses none of the rules that it checks. One thread.
+ * Checks each chunk event and repair step against its own independent record. It uses none of the rules that it checks. Not thread-safe.
  */
 final class Watch {
-    /** Something more urgent may be due so long before something less urgent is begun. */
+    /**
+ * The longest that a more urgent repair may have been due when a less urgent one starts.
+ */
     private static final long WAITING_MS_MAX = 10_000;
 
     private record Open(RepairScheduled command, Set<Integer> answered) {}
@@ -49,7 +50,9 @@ final class Watch {
         this.commands = commands;
     }
 
-    /** A word is told of a chunk whose row is this one now. */
+    /**
+ * Checks an emitted chunk event against the chunk's new row.
+ */
     void told(ChunkEvent word, ChunkRow row, Set<NodeId> down) {
         Set<Integer> left = new HashSet<>();
         Set<Integer> missing = new HashSet<>();
@@ -77,10 +80,12 @@ final class Watch {
                             ChunkEvent.ChunkReleased _ ->
                             false;
                 };
-        check(isTrue, Check.CENSUS, () -> word + ", but left is " + left + " of " + row);
+        check(isTrue, Check.CENSUS, () -> word + ", but the available shards are " + left + " of " + row);
     }
 
-    /** Repair has read a word. */
+    /**
+ * Records that repair has consumed a chunk event.
+ */
     void heard(int chunk, ChunkEvent word) {
         if (word instanceof ChunkComplete) {
             open.remove(chunk);
@@ -95,7 +100,9 @@ final class Watch {
         }
     }
 
-    /** Repair has read an outcome of a chunk that is not whole. */
+    /**
+ * Records that repair has consumed an outcome for a degraded chunk.
+ */
     void ended(int chunk, RepairEvent outcome, int left) {
         Open last = open.get(chunk);
         ShardTarget target =
@@ -133,16 +140,15 @@ final class Watch {
                     last.answered().size() == last.command().targets().size()
                             || last.command().leaseEndMs() <= agenda.nowMs(),
                     Check.SINGLE_OWNER,
-                    () -> "the lease ended early of " + last.command());
+                    () -> "the lease ended early for " + last.command());
             ended.put(chunk, new Ended(agenda.nowMs(), left));
         }
     }
 
     /**
-     * A command is sent.
-     *
-     * @param waitingMs how long something more urgent of the same task is due
-     */
+ * Checks a command that is being sent.
+ * @param waitingMs how long a more urgent chunk of the same task has been due
+ */
     void commanded(
             int repairer, int chunk, RepairRow row, RepairScheduled command, long waitingMs) {
         long nowMs = agenda.nowMs();
@@ -155,7 +161,7 @@ final class Watch {
                 command.leaseEndMs() > nowMs
                         && command.leaseEndMs() <= nowMs + plan.limits().leaseMs(),
                 Check.SINGLE_OWNER,
-                () -> "the lease of " + command);
+                () -> "invalid lease in " + command);
         Ended before = ended.get(chunk);
         check(
                 row.notBeforeMs() <= nowMs
@@ -165,17 +171,21 @@ final class Watch {
         check(
                 waitingMs <= WAITING_MS_MAX,
                 Check.URGENCY,
-                () -> command + " while " + waitingMs + " ms");
+                () -> command + " while a more urgent repair has waited " + waitingMs + " ms");
         commands.check(repairer, row, command);
         open.put(chunk, new Open(command, new HashSet<>()));
     }
 
-    /** What repair has under way for a chunk now; null for nothing. */
+    /**
+ * Records the command now in flight for a chunk, or null if there is none.
+ */
     void underWay(int repairer, int chunk, @Nullable RepairScheduled command, int loadCount) {
         commands.underWay(repairer, chunk, command, loadCount);
     }
 
-    /** An agent is about to rebuild a shard. */
+    /**
+ * Checks that a shard that an agent is about to rebuild is unavailable.
+ */
     void rebuilds(ChunkLocation location, ShardTarget target, Set<NodeId> down) {
         boolean isThere =
                 location.shards().stream()

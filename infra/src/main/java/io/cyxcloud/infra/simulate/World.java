@@ -4,7 +4,9 @@ import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeId;
 import java.util.function.Supplier;
 
-/** What the parts of one simulation share. One thread. */
+/**
+ * The state shared by the components of one simulation. Not thread-safe.
+ */
 record World(
         SimulationPlan plan,
         Agenda agenda,
@@ -19,7 +21,9 @@ record World(
         Disks disks,
         Measured measured,
         Watch watch) {
-    /** Of commands, words and outcomes; a chunk is always in the same one. */
+    /**
+ * The partition count for commands, chunk events and outcomes. A chunk always maps to the same partition.
+ */
     static final int PARTITIONS = 16;
 
     static int partition(int chunk) {

@@ -39,19 +39,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A cluster seen from outside. Nodes and repairs are folded from the last minutes of the log;
- * chunks and objects are counted by metadata, because what is whole is a matter of all
- * acknowledgements there ever were; rates come from offsets. What it keeps grows with nodes and
- * with repairs under way, not with chunks or objects, and a restart loses nothing. Blocking, for
- * one thread.
+ * Reads the status of a cluster from outside. Nodes and repairs are folded from the last minutes of the log, and rates come from offsets. The metadata service counts chunks and objects, because chunk health depends on the entire log. Memory grows with nodes and in-flight repairs only, and no state needs to survive a restart. Blocking; not thread-safe.
  */
 public final class ClusterWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterWatch.class);
 
-    /** Ten heartbeats: of who was not heard in that time nothing is shown but the map. */
+    /**
+ * Ten heartbeats. A node that is silent for longer is shown with its cluster map data only.
+ */
     private static final Duration HEARTBEATS = Duration.ofSeconds(10);
 
-    /** The lease of a repair. */
+    /**
+ * The duration of a repair lease.
+ */
     private static final Duration REPAIRS = Duration.ofMinutes(5);
 
     private static final Duration RATES_OVER = Duration.ofSeconds(10);
@@ -93,10 +93,9 @@ public final class ClusterWatch implements AutoCloseable {
     }
 
     /**
-     * Begins to watch.
-     *
-     * @param countsMax how long a look may wait for metadata to count: five microseconds a chunk
-     */
+ * Connects to the cluster.
+ * @param countsMax how long a read waits for the metadata counts, which take about five microseconds per chunk
+ */
     public static ClusterWatch begin(CyxConfig config, Duration countsMax)
             throws InterruptedException {
         try (BrokerLink link = new BrokerLink(config.kafka())) {
@@ -105,10 +104,9 @@ public final class ClusterWatch implements AutoCloseable {
     }
 
     /**
-     * What holds now.
-     *
-     * @throws io.cyxcloud.events.log.LogUnavailableException when no broker answers
-     */
+ * Returns the current status.
+ * @throws io.cyxcloud.events.log.LogUnavailableException if no broker responds
+ */
     public ClusterStatus look() {
         nodes.apply(view.map());
         feed.drain(this::accept);
@@ -152,7 +150,7 @@ public final class ClusterWatch implements AutoCloseable {
             case RepairScheduled command -> repairs.apply(command);
             case IntegrityEvent event -> integrity = integrity.apply(event);
             case RepairEvent event -> repairs.apply(event);
-            default -> throw new IllegalStateException("not asked for: " + entry.topic());
+            default -> throw new IllegalStateException("unexpected topic " + entry.topic());
         }
     }
 
@@ -187,7 +185,7 @@ public final class ClusterWatch implements AutoCloseable {
             StateCounts.Counted<ChunkCount> counted = counts.chunks(chunkPartitions);
             return Redundancy.of(counted.counts(), counted.ageMs());
         } catch (MetadataUnavailableException e) {
-            LOG.warn("chunks were not counted: {}", e.getMessage());
+            LOG.warn("could not count chunks: {}", e.getMessage());
             return null;
         }
     }
@@ -200,7 +198,7 @@ public final class ClusterWatch implements AutoCloseable {
                     counted.stream().mapToLong(ObjectCount::objectCount).sum(),
                     counted.stream().mapToLong(ObjectCount::sizeBytes).sum());
         } catch (MetadataUnavailableException e) {
-            LOG.warn("objects were not counted: {}", e.getMessage());
+            LOG.warn("could not count objects: {}", e.getMessage());
             return null;
         }
     }

@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Renders a record of the log as one JSON object. Pure. */
 public final class EventJson {
-    /** Longer contents (inline bodies) are given by their size. */
+    /**
+ * Longer byte strings, such as inline bodies, are shown as their size.
+ */
     private static final int BYTES_SHOWN_MAX = 64;
 
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
@@ -26,7 +28,9 @@ public final class EventJson {
 
     private EventJson() {}
 
-    /** One line: where and when, the type, and its fields. */
+    /**
+ * Renders a record as one line with its position, timestamp, type and fields.
+ */
     public static String line(
             Topic<?> topic, LogPosition position, long timestampMs, Object value) {
         ObjectNode line = JSON.objectNode();
@@ -37,7 +41,7 @@ public final class EventJson {
         line.put("type", value.getClass().getSimpleName());
         JsonNode fields = render(value);
         if (fields instanceof ObjectNode object) {
-            object.remove("type"); // said above
+            object.remove("type"); // The type is already at the top level.
         }
         line.set("value", fields);
         try {
@@ -47,12 +51,16 @@ public final class EventJson {
         }
     }
 
-    /** A JSON object a line. */
+    /**
+ * Renders rows as JSON Lines.
+ */
     public static String lines(Collection<? extends Record> rows) {
         return rows.stream().map(row -> render(row) + "\n").collect(Collectors.joining());
     }
 
-    /** A value as JSON. */
+    /**
+ * Converts a value to JSON.
+ */
     public static JsonNode render(@Nullable Object value) {
         return switch (value) {
             case null -> JSON.nullNode();
@@ -89,7 +97,7 @@ public final class EventJson {
     private static JsonNode render(Record record) {
         RecordComponent[] parts = record.getClass().getRecordComponents();
         if (parts.length == 1 && parts[0].getName().equals("value")) {
-            return render(part(record, parts[0])); // an id is its text
+            return render(part(record, parts[0])); // Render single-value wrappers, such as ids, as their value.
         }
         ObjectNode object = JSON.objectNode();
         if (record.getClass().getInterfaces().length > 0

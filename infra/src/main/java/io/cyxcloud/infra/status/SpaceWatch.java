@@ -9,9 +9,13 @@ import io.cyxcloud.infra.status.core.NodeSpace;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Follows the heartbeats for the nodes' disk space. Blocking, for one thread. */
+/**
+ * Tracks the nodes' disk space from their heartbeats. Blocking; not thread-safe.
+ */
 public final class SpaceWatch implements AutoCloseable {
-    /** A node that was silent for longer is left out. */
+    /**
+ * Nodes that are silent for longer than this are omitted.
+ */
     private static final long HEARTBEAT_AGE_MS_MAX = 10_000;
 
     private record Heard(Heartbeat heartbeat, long atMs) {}

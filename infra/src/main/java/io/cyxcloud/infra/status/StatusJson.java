@@ -14,9 +14,13 @@ import io.cyxcloud.infra.status.core.Verdict;
 import java.util.List;
 import java.util.Locale;
 
-/** A status as JSON, for scripts and for the console. Pure. */
+/**
+ * Renders the cluster status as JSON for scripts and the console. Pure.
+ */
 public final class StatusJson {
-    /** Repairs that are shown one by one; all are counted. */
+    /**
+ * The limit on repairs listed individually. The count includes all repairs.
+ */
     private static final int REPAIRS_SHOWN_MAX = 100;
 
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
@@ -59,14 +63,18 @@ public final class StatusJson {
         return json;
     }
 
-    /** An object for each node. */
+    /**
+ * Renders one object per node.
+ */
     public static ArrayNode of(List<NodeStatus> nodes) {
         ArrayNode json = JSON.arrayNode();
         nodes.forEach(node -> json.add(node(node)));
         return json;
     }
 
-    /** Of a cluster of which no more is known. */
+    /**
+ * Renders only the verdict, for a cluster whose details are unavailable.
+ */
     public static ObjectNode of(Verdict verdict) {
         ObjectNode json = JSON.objectNode();
         json.put("state", verdict.state().name().toLowerCase(Locale.ROOT));
@@ -84,8 +92,8 @@ public final class StatusJson {
                 .put("health", node.info().health().name().toLowerCase(Locale.ROOT))
                 .put("capacityBytes", node.capacityBytes())
                 .put("usedBytes", node.usedBytes())
-                .put("heardMs", node.heardMs())
-                .put("complaint", node.complaint());
+                .put("lastHeartbeatMs", node.heardMs())
+                .put("problem", node.complaint());
         if (node.info().order() != null) {
             json.put("order", node.info().order().kind().name().toLowerCase(Locale.ROOT));
         }
@@ -106,7 +114,7 @@ public final class StatusJson {
         ObjectNode json = JSON.objectNode();
         json.put("chunks", redundancy.chunkCount())
                 .put("bytes", redundancy.dataBytes())
-                .put("whole", redundancy.wholeCount())
+                .put("fullyRedundant", redundancy.wholeCount())
                 .put("settling", redundancy.settlingCount())
                 .put("degraded", redundancy.degradedCount())
                 .put("critical", redundancy.criticalCount())
@@ -121,7 +129,7 @@ public final class StatusJson {
                             .putArray("levels");
             for (ChunkCount level : one.levels()) {
                 levels.addObject()
-                        .put("left", level.leftCount())
+                        .put("available", level.leftCount())
                         .put("survives", level.lossesSurvived())
                         .put("settling", level.settling())
                         .put("chunks", level.chunkCount())
@@ -133,7 +141,7 @@ public final class StatusJson {
 
     private static ObjectNode repair(ClusterStatus status) {
         ObjectNode json = JSON.objectNode();
-        json.put("underWay", status.repairs().size())
+        json.put("inFlight", status.repairs().size())
                 .put("rebuiltInMinute", status.rebuiltInMinute())
                 .put("failedInMinute", status.failedInMinute());
         ArrayNode commands = json.putArray("commands");

@@ -14,12 +14,12 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The spans that one role tells of: one for a request as a whole, which the thread that handles it
- * begins and ends, and one below it for each thing that was done for it, told when it is over.
- * Thread-safe.
+ * Records one role's spans. The thread that handles a request begins and ends its root span. Each operation done for the request is recorded as a child span when it completes. Thread-safe.
  */
 final class Spans {
-    /** Of the request as a whole that a thread handles. */
+    /**
+ * The root span of the request that this thread is handling.
+ */
     private static final ThreadLocal<@Nullable Span> OPEN = new ThreadLocal<>();
 
     private final Tracer tracer;
@@ -29,10 +29,9 @@ final class Spans {
     }
 
     /**
-     * This thread begins something that may have a trace; null when it has none.
-     *
-     * @param since when it came up
-     */
+ * Begins a root span on this thread. Returns null if it is not sampled.
+ * @param since the span's start time
+ */
     @Nullable Span begin(String name, Instant since) {
         Span span =
                 tracer.spanBuilder(name)
@@ -50,7 +49,9 @@ final class Spans {
         return span;
     }
 
-    /** What {@link #begin} began, for the last time; null when it has no trace. */
+    /**
+ * Detaches and returns this thread's root span, which the caller must end. Returns null if it was not sampled.
+ */
     @Nullable Span end() {
         Span span = OPEN.get();
         if (span != null) {
@@ -61,11 +62,9 @@ final class Spans {
     }
 
     /**
-     * Something was done for the request that this thread works for; nothing is told when that has
-     * no trace.
-     *
-     * @param failure null when it went well
-     */
+ * Records a completed operation as a child of this thread's request, if that request is traced.
+ * @param failure null on success
+ */
     void done(String name, long durationNs, Attributes attributes, @Nullable String failure) {
         TraceContext trace = TraceContext.current();
         if (trace == null) {

@@ -24,9 +24,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a collector where the time of some requests goes. Hangs itself before the listeners that
- * count; without a collector it is not there. Spans wait in a bounded queue, and nobody waits for
- * them. Thread-safe.
+ * Exports traces of sampled requests to an OTLP collector. It wraps the metrics listeners, or returns them unchanged if no collector is configured. Spans are exported from a bounded queue and never block a request. Thread-safe.
  */
 public final class Traces implements AutoCloseable {
     private static final Duration SEND_EVERY = Duration.ofSeconds(1);
@@ -43,7 +41,9 @@ public final class Traces implements AutoCloseable {
         this.provider = provider;
     }
 
-    /** Begins to tell, if there is a collector. */
+    /**
+ * Starts exporting if a collector is configured.
+ */
     public static Traces open(CyxConfig.Traces config) {
         if (config.endpoint().isEmpty()) {
             return new Traces(null);
@@ -80,12 +80,16 @@ public final class Traces implements AutoCloseable {
         return new Spans(provider.get(role));
     }
 
-    /** Each request may begin a trace. */
+    /**
+ * Wraps a gateway's listener so that each request may start a trace.
+ */
     public RequestListener ofGateway(RequestListener next) {
         return provider == null ? next : new TracedRequests(spans(provider, "gateway"), next);
     }
 
-    /** What a node does for requests that have one. */
+    /**
+ * Wraps a node's listener to record the shard operations of traced requests.
+ */
     public OperationListener ofNode(NodeId node, OperationListener next) {
         if (provider == null) {
             return next;
@@ -101,7 +105,9 @@ public final class Traces implements AutoCloseable {
         };
     }
 
-    /** What metadata does for them. */
+    /**
+ * Wraps a metadata listener to record the queries of traced requests.
+ */
     public QueryListener ofMetadata(QueryListener next) {
         if (provider == null) {
             return next;
@@ -117,7 +123,9 @@ public final class Traces implements AutoCloseable {
         };
     }
 
-    /** Each chunk that is repaired or moved may begin one, too: when that is decided. */
+    /**
+ * Wraps a repair listener so that each repair or move may start a trace, beginning when it was scheduled.
+ */
     public RepairListener ofRepair(RepairListener next) {
         return provider == null ? next : new TracedRepairs(spans(provider, "repair"), next);
     }
@@ -125,7 +133,7 @@ public final class Traces implements AutoCloseable {
     @Override
     public void close() {
         if (provider != null) {
-            provider.close(); // what waits is sent first, within its bounds
+            provider.close(); // Flushes the queued spans, within the export timeout.
         }
     }
 

@@ -12,9 +12,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Everything below a place, by name. Blocking. */
+/**
+ * Recursively lists a local directory or an S3 prefix, sorted by name. Blocking.
+ */
 final class Listing {
-    /** They are held in memory: some hundred bytes each. */
+    /**
+ * Items are held in memory, at a few hundred bytes each.
+ */
     private static final int ITEMS_MAX = 1_000_000;
 
     private final SortedMap<String, Item> items = new TreeMap<>();
@@ -24,7 +28,9 @@ final class Listing {
         this.place = place;
     }
 
-    /** What is there; nothing when the folder or the bucket's prefix does not exist. */
+    /**
+ * Lists a location. The result is empty if the directory or prefix does not exist.
+ */
     static SortedMap<String, Item> of(Place place, S3Endpoint endpoint) throws IOException {
         Listing listing = new Listing(place);
         switch (place) {
@@ -39,7 +45,7 @@ final class Listing {
 
     private void add(Remote folder, Item item) {
         String name = item.name().substring(folder.key().length());
-        if (!name.isEmpty() && !name.endsWith("/")) { // others stand for folders
+        if (!name.isEmpty() && !name.endsWith("/")) { // Skip directory markers.
             add(new Item(name, item.sizeBytes(), item.modifiedMs()));
         }
     }
@@ -64,8 +70,7 @@ final class Listing {
     private void add(Item item) {
         if (items.size() == ITEMS_MAX) {
             throw new OperatorException(
-                    "%s has more than %,d files: take its folders one by one"
-                            .formatted(place, ITEMS_MAX));
+                    "%s has more than %,d files; transfer its subdirectories separately".formatted(place, ITEMS_MAX));
         }
         items.put(item.name(), item);
     }

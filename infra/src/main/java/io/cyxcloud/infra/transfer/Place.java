@@ -3,11 +3,15 @@ package io.cyxcloud.infra.transfer;
 import io.cyxcloud.infra.OperatorException;
 import java.nio.file.Path;
 
-/** Where files or objects are, as people write it: a path, or {@code s3://BUCKET/KEY}. */
+/**
+ * A source or destination given on the command line: a local path or {@code s3://BUCKET/KEY}.
+ */
 public sealed interface Place {
     String BUCKET = "s3://";
 
-    /** A file or a folder. */
+    /**
+ * A file or a directory.
+ */
     record Local(Path path) implements Place {
         @Override
         public String toString() {
@@ -16,17 +20,18 @@ public sealed interface Place {
     }
 
     /**
-     * An object, or all whose keys begin so.
-     *
-     * @param key empty for the whole bucket
-     */
+ * An object or a key prefix.
+ * @param key empty for the entire bucket
+ */
     record Remote(String bucket, String key) implements Place {
         @Override
         public String toString() {
             return BUCKET + bucket + "/" + key;
         }
 
-        /** The same as a folder: with a slash at its end, unless it is the whole bucket. */
+        /**
+ * Returns this location with a trailing slash, unless it is the entire bucket.
+ */
         public Remote asFolder() {
             return key.isEmpty() || key.endsWith("/") ? this : new Remote(bucket, key + "/");
         }
@@ -41,16 +46,15 @@ public sealed interface Place {
         int slash = rest.indexOf('/');
         String bucket = slash < 0 ? rest : rest.substring(0, slash);
         if (bucket.isEmpty()) {
-            throw new OperatorException("'" + text + "' names no bucket: s3://BUCKET/KEY");
+            throw new OperatorException("'" + text + "' has no bucket name: expected s3://BUCKET/KEY");
         }
         return new Remote(bucket, slash < 0 ? "" : rest.substring(slash + 1));
     }
 
     /**
-     * Something below it.
-     *
-     * @throws OperatorException when the name of an object leads out of a local folder
-     */
+ * Resolves a relative name against this location.
+ * @throws OperatorException if the name escapes a local directory
+ */
     default Place below(String name) {
         return switch (this) {
             case Remote remote -> new Remote(remote.bucket, remote.asFolder().key + name);
@@ -58,14 +62,16 @@ public sealed interface Place {
                 Path folder = path.toAbsolutePath().normalize();
                 Path found = folder.resolve(name).normalize();
                 if (found.equals(folder) || !found.startsWith(folder)) {
-                    throw new OperatorException("'" + name + "' is no name for a file in " + path);
+                    throw new OperatorException("'" + name + "' is not a valid file name inside " + path);
                 }
                 yield new Local(found);
             }
         };
     }
 
-    /** The last part of its name. */
+    /**
+ * Returns the last segment of the path or key.
+ */
     default String fileName() {
         return switch (this) {
             case Remote remote -> remote.key.substring(remote.key.lastIndexOf('/') + 1);

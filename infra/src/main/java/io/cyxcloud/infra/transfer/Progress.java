@@ -7,7 +7,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
-/** How far copies are: a line that changes, where a person looks on. Thread-safe. */
+/**
+ * Tracks the progress of a transfer and draws a progress bar on interactive terminals. Thread-safe.
+ */
 public final class Progress implements AutoCloseable {
     private static final int BAR_WIDTH = 30;
     private static final long EVERY_MS = 200;
@@ -25,7 +27,9 @@ public final class Progress implements AutoCloseable {
                     Thread.ofPlatform().daemon().name("progress").factory());
     private final boolean watched;
 
-    /** What copies came to; {@code bytes} of those that failed are among them. */
+    /**
+ * The result of a transfer. {@code bytes} includes the bytes of failed copies.
+ */
     public record Outcome(long copied, long failed, long bytes, double seconds) {
         @Override
         public String toString() {
@@ -40,10 +44,9 @@ public final class Progress implements AutoCloseable {
     }
 
     /**
-     * Begins.
-     *
-     * @param watched whether a person sees {@code err}
-     */
+ * Starts tracking.
+ * @param watched whether {@code err} is an interactive terminal
+ */
     public Progress(PrintWriter err, boolean watched, int fileTotal, long byteTotal) {
         this.err = err;
         this.watched = watched;
@@ -56,17 +59,23 @@ public final class Progress implements AutoCloseable {
         }
     }
 
-    /** Bytes more, or fewer when some are sent again. */
+    /**
+ * Adds transferred bytes. The count is negative when a retry discards progress.
+ */
     public void moved(long byteCount) {
         bytes.add(byteCount);
     }
 
-    /** One more is done. */
+    /**
+ * Counts a completed file.
+ */
     public void ended() {
         files.increment();
     }
 
-    /** A line that stays. */
+    /**
+ * Prints a permanent line above the progress bar.
+ */
     public void say(String line) {
         synchronized (err) {
             err.println((watched ? LINE_START : "") + line);
@@ -101,7 +110,9 @@ public final class Progress implements AutoCloseable {
                         : "  " + (long) (Math.max(0, byteTotal - done) / perSecond) + " s left");
     }
 
-    /** What it came to. */
+    /**
+ * Returns the totals so far.
+ */
     public Outcome outcome() {
         long copied = files.sum();
         double seconds = (System.nanoTime() - beganNs) / 1e9;

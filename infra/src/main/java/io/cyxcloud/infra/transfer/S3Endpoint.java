@@ -31,28 +31,40 @@ import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
-/** An S3 endpoint, path style. Blocking, thread-safe. */
+/**
+ * A path-style client for an S3 endpoint. Blocking and thread-safe.
+ */
 public final class S3Endpoint implements AutoCloseable {
-    /** The most that S3 deletes in one request. */
+    /**
+ * The most keys that S3 deletes in one request.
+ */
     public static final int DELETED_AT_ONCE = 1_000;
 
     private static final int BUCKETS_PER_PAGE = 10_000;
     private static final int CONNECTIONS_MAX = 128;
     private static final int CLOSE_MS_MAX = 5_000;
 
-    /** What a closed connection still has to say is said by then. */
+    /**
+ * The quiet period that lets closed connections finish their remaining events.
+ */
     private static final int QUIET_MS = 50;
 
     private static final long PART_BYTES = 16L << 20;
 
-    /** Copies of large objects want more connections at once than there are. */
+    /**
+ * Large multipart copies queue for pooled connections.
+ */
     private static final Duration CONNECTION_WAIT_MAX = Duration.ofMinutes(5);
 
-    /** Of a request that moves no data, with all that the SDK tries again. */
+    /**
+ * The timeout of a request that transfers no object data, including the SDK's retries.
+ */
     private static final Duration ANSWER_WAIT_MAX = Duration.ofMinutes(1);
 
-    /** The SDK's own take two seconds to stop, at the end of each command. */
-    @SuppressWarnings("deprecation") // it knows no newer kind
+    /**
+ * A dedicated event loop group, because the SDK's default adds two seconds to every command's shutdown.
+ */
+    @SuppressWarnings("deprecation") // The SDK does not support the newer event loop types.
     private final EventLoopGroup threads =
             new NioEventLoopGroup(2, new DefaultThreadFactory("s3-client", true));
 
@@ -65,10 +77,9 @@ public final class S3Endpoint implements AutoCloseable {
     }
 
     /**
-     * One that somebody serves for this alone.
-     *
-     * @param closed told when nothing more is asked of it
-     */
+ * Creates a client for an endpoint that is served only for it.
+ * @param closed runs after the client has closed
+ */
     public S3Endpoint(
             URI endpoint, String region, AwsCredentialsProvider credentials, Runnable closed) {
         this(endpoint, region, credentials, ANSWER_WAIT_MAX, closed);
@@ -119,15 +130,16 @@ public final class S3Endpoint implements AutoCloseable {
     }
 
     /**
-     * Creates a bucket.
-     *
-     * @throws OperatorException when its name is taken or none
-     */
+ * Creates a bucket.
+ * @throws OperatorException if the name is taken or invalid
+ */
     public void createBucket(String name) {
         var _ = answerSoon(client.createBucket(ask -> ask.bucket(name)));
     }
 
-    /** Has a bucket keep what is overwritten. */
+    /**
+ * Enables versioning on a bucket.
+ */
     public void keepVersions(String bucket) {
         var _ =
                 answerSoon(
@@ -138,15 +150,16 @@ public final class S3Endpoint implements AutoCloseable {
     }
 
     /**
-     * Everything whose key begins so, in order of keys.
-     *
-     * @param sink takes each with its whole key
-     */
+ * Lists all objects with a prefix, in key order.
+ * @param sink receives each object with its full key
+ */
     public void list(Remote prefix, Consumer<Item> sink) {
         pages(prefix, null, page -> page.contents().forEach(object -> sink.accept(item(object))));
     }
 
-    /** The same, up to the next slash: what lies deeper is named by its folder. */
+    /**
+ * Lists one level below a prefix. Deeper keys are reported as common prefixes.
+ */
     public void listFolder(Remote prefix, Consumer<String> folders, Consumer<Item> sink) {
         pages(
                 prefix,
@@ -179,17 +192,18 @@ public final class S3Endpoint implements AutoCloseable {
     }
 
     /**
-     * An object's size and time.
-     *
-     * @throws OperatorException when there is none
-     */
+ * Returns an object's size and modification time.
+ * @throws OperatorException if the object does not exist
+ */
     public Item find(Remote object) {
         HeadObjectResponse head =
                 answerSoon(client.headObject(ask -> ask.bucket(object.bucket()).key(object.key())));
         return new Item(object.key(), head.contentLength(), head.lastModified().toEpochMilli());
     }
 
-    /** Deletes objects, {@link #DELETED_AT_ONCE} at most; what is not there counts as deleted. */
+    /**
+ * Deletes up to {@link #DELETED_AT_ONCE} objects. Missing objects count as deleted.
+ */
     public void delete(String bucket, List<String> keys) {
         List<ObjectIdentifier> all =
                 keys.stream().map(key -> ObjectIdentifier.builder().key(key).build()).toList();
@@ -200,25 +214,21 @@ public final class S3Endpoint implements AutoCloseable {
                         .errors();
         if (!errors.isEmpty()) {
             throw new OperatorException(
-                    "%d of %d objects are not deleted: %s: %s"
-                            .formatted(
-                                    errors.size(),
-                                    keys.size(),
-                                    errors.getFirst().key(),
-                                    errors.getFirst().message()));
+                    "%d of %d objects could not be deleted: %s: %s".formatted(errors.size(), keys.size(), errors.getFirst().key(), errors.getFirst().message()));
         }
     }
 
-    /** The SDK waits for minutes for one that is gone, and tries again. */
+    /**
+ * Waits with a timeout, because the SDK retries an unresponsive endpoint for minutes.
+ */
     private <T> T answerSoon(CompletableFuture<T> answer) {
         return answer(answer.orTimeout(answerWaitMax.toMillis(), TimeUnit.MILLISECONDS));
     }
 
     /**
-     * Waits for an answer.
-     *
-     * @throws OperatorException when it is an error
-     */
+ * Waits for a response.
+ * @throws OperatorException if the request failed
+ */
     static <T> T answer(CompletableFuture<T> answer) {
         try {
             return answer.join();
@@ -231,15 +241,15 @@ public final class S3Endpoint implements AutoCloseable {
         return switch (failure) {
             case NoSuchKeyException _ -> "there is no such object";
             case S3Exception refused -> text(refused);
-            case TimeoutException _ -> "the endpoint does not answer: is it still running?";
+            case TimeoutException _ -> "the endpoint did not respond; check that it is still running";
             default -> String.valueOf(failure.getMessage());
         };
     }
 
     private static String text(S3Exception refused) {
         AwsErrorDetails details = refused.awsErrorDetails();
-        return details == null || details.errorCode() == null // as in the answer to a HEAD
-                ? "the endpoint answered " + refused.statusCode()
+        return details == null || details.errorCode() == null // A response to HEAD has no error body.
+                ? "the endpoint returned HTTP " + refused.statusCode()
                 : details.errorCode() + ": " + details.errorMessage();
     }
 

@@ -26,8 +26,7 @@ import software.amazon.awssdk.transfer.s3.S3TransferManager;
 import software.amazon.awssdk.transfer.s3.progress.TransferListener;
 
 /**
- * Copies files and objects, some at a time, large ones in parts. A file appears under its name when
- * it is whole. What fails is told, and the rest goes on. Blocking.
+ * Copies files and objects in parallel, using multipart transfers for large ones. A download appears under its final name only when it is complete. Failures are reported and do not stop the other copies. Blocking.
  */
 public final class Transfers implements AutoCloseable {
     private static final int AT_ONCE = 16;
@@ -36,10 +35,9 @@ public final class Transfers implements AutoCloseable {
     private final S3TransferManager manager;
 
     /**
-     * What an object has beside its bytes.
-     *
-     * @param headers of HTTP, by lower-case name
-     */
+ * An object's metadata.
+ * @param headers HTTP headers, by lower-case name
+ */
     public record Traits(
             String storageClass,
             Map<String, String> headers,
@@ -51,24 +49,30 @@ public final class Transfers implements AutoCloseable {
         this.manager = S3TransferManager.builder().s3Client(endpoint.client()).build();
     }
 
-    /** What it takes to make {@code target} the copy of {@code source}. */
+    /**
+ * Plans the changes that make {@code target} a mirror of {@code source}.
+ */
     public MirrorPlan compare(Place source, Place target) throws IOException {
         return MirrorPlan.of(list(source), Listing.of(target, endpoint));
     }
 
-    /** The same for an empty target. */
+    /**
+ * Plans a copy of everything in {@code source}.
+ */
     public MirrorPlan all(Place source) throws IOException {
         return MirrorPlan.of(list(source), new TreeMap<>());
     }
 
     private SortedMap<String, Item> list(Place source) throws IOException {
         if (source instanceof Local(Path path) && !Files.isDirectory(path)) {
-            throw new OperatorException(path + " is no folder");
+            throw new OperatorException(path + " is not a directory");
         }
         return Listing.of(source, endpoint);
     }
 
-    /** One file or object; the name of the item does not count. */
+    /**
+ * Returns the size and modification time of one file or object. The item's name is not meaningful.
+ */
     public Item find(Place place) throws IOException {
         return switch (place) {
             case Remote remote -> endpoint.find(remote);
@@ -76,15 +80,17 @@ public final class Transfers implements AutoCloseable {
                 if (!Files.isRegularFile(path)) {
                     throw new OperatorException(
                             Files.exists(path)
-                                    ? path + " is no file: -r copies a folder"
-                                    : "there is no " + path);
+                                    ? path + " is not a file; use -r to copy a directory"
+                                    : path + " does not exist");
                 }
                 yield new Item("", Files.size(path), Files.getLastModifiedTime(path).toMillis());
             }
         };
     }
 
-    /** Copies what lies below one place to below another; what fails is told. */
+    /**
+ * Copies items from below {@code source} to below {@code target}, and reports each failure.
+ */
     public void copy(Place source, Place target, List<Item> items, Progress progress) {
         try (ExecutorService workers =
                 Executors.newFixedThreadPool(AT_ONCE, Thread.ofVirtual().factory())) {
@@ -100,20 +106,24 @@ public final class Transfers implements AutoCloseable {
         }
     }
 
-    /** Those of files say the file alone in their message. */
+    /**
+ * Includes the exception type, because a file system exception's message is only the path.
+ */
     private static String why(Exception failure) {
         return failure instanceof OperatorException
                 ? String.valueOf(failure.getMessage())
                 : failure.toString();
     }
 
-    /** Copies one. */
+    /**
+ * Copies one file or object.
+ */
     public void copy(Place source, Place target, Item item, Progress progress) throws IOException {
         Moved moved = new Moved(progress);
         switch (source) {
             case Local(Path path) -> {
                 if (!(target instanceof Remote remote)) {
-                    throw new OperatorException("one of the two must be s3://BUCKET/KEY");
+                    throw new OperatorException("the source or the target must be s3://BUCKET/KEY");
                 }
                 upload(path, remote, moved);
             }
@@ -135,7 +145,9 @@ public final class Transfers implements AutoCloseable {
                 List.of(listener));
     }
 
-    /** Uploads a file as an object that has this, too. */
+    /**
+ * Uploads a file with the given metadata.
+ */
     public void upload(Path file, Remote target, Traits traits) {
         Map<String, String> headers = traits.headers();
         PutObjectRequest request =
@@ -202,7 +214,9 @@ public final class Transfers implements AutoCloseable {
         }
     }
 
-    /** The endpoint copies by itself. */
+    /**
+ * Performs a server-side copy.
+ */
     private void copy(Remote source, Remote target) {
         var _ =
                 S3Endpoint.answer(
@@ -215,7 +229,9 @@ public final class Transfers implements AutoCloseable {
                                 .completionFuture());
     }
 
-    /** Deletes what lies below a place. */
+    /**
+ * Deletes the given items below a location.
+ */
     public void delete(Place place, List<Item> items) throws IOException {
         switch (place) {
             case Local _ -> {
@@ -242,7 +258,9 @@ public final class Transfers implements AutoCloseable {
         }
     }
 
-    /** Bytes of one copy, which may begin anew. */
+    /**
+ * Reports the progress of one copy, which may restart from zero.
+ */
     private static final class Moved implements TransferListener {
         private final Progress progress;
         private final AtomicLong bytes = new AtomicLong();

@@ -9,7 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.kafka.common.utils.Bytes;
 
-/** In a folder of its own, which is deleted at the end: there may be billions. For one thread. */
+/**
+ * Stores sizes on disk, because there may be billions. The temporary directory is deleted on close. Not thread-safe.
+ */
 final class DiskSizes implements Sizes, AutoCloseable {
     private final Path folder;
     private final DiskRows rows;

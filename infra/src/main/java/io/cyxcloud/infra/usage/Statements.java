@@ -27,12 +27,18 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The statements in the log: reads those that hold, and adds those of days that are over. */
+/**
+ * Reads the daily usage statements in the log and appends statements for completed days.
+ */
 public final class Statements {
-    /** So much later than midnight everything of a day is in the log. */
+    /**
+ * All of a day's records are in the log by this long after midnight.
+ */
     private static final long SETTLED_MS = 3_600_000;
 
-    /** Of one run; the counts of each day are in memory. */
+    /**
+ * The limit per batch, because each day's counters are held in memory.
+ */
     private static final int DAYS_MAX = 62;
 
     private final KafkaAccess kafka;
@@ -43,7 +49,9 @@ public final class Statements {
         this.log = new UsageLog(kafka);
     }
 
-    /** Reads them; the lines of wanted days alone. */
+    /**
+ * Reads the closed days, keeping the lines of wanted days only.
+ */
     public ClosedDays read(Predicate<Day> wanted) {
         ClosedDays days = new ClosedDays(wanted);
         EventTail<UsageEvent> tail =
@@ -56,7 +64,9 @@ public final class Statements {
         return days;
     }
 
-    /** The oldest days that are over and not closed, at most 62; empty if there are none. */
+    /**
+ * Returns the oldest completed days that are not closed (at most 62), or empty if there are none.
+ */
     public Optional<Days> due(long nowMs) {
         Day last = Day.of(nowMs - SETTLED_MS).plus(-1);
         return firstOpen()
@@ -69,10 +79,8 @@ public final class Statements {
     }
 
     /**
-     * Makes the statements of some days and appends them. Where this is cut off, the next run
-     * begins with the first day that is not closed; where two run at once, the first of a day
-     * holds.
-     */
+ * Computes and appends the statements of some days. After an interruption, the next run resumes at the first unclosed day. If two runs close the same day, the first wins.
+ */
     public List<Statement> close(Days days, long nowMs) throws IOException {
         Derived derived = log.derive(days, null);
         CommandId command = new CommandId(UUID.randomUUID());
@@ -86,8 +94,7 @@ public final class Statements {
             }
         } catch (CompletionException e) {
             throw new OperatorException(
-                    "the log does not take it, and another run goes on from here: "
-                            + e.getMessage(),
+                    "cannot append to the log; run the command again to resume: " + e.getMessage(),
                     e);
         }
         return derived.statements();
@@ -111,7 +118,9 @@ public final class Statements {
                 .join();
     }
 
-    /** The same statement again, from what the log had when it was made. */
+    /**
+ * Recomputes a closed day's statement from the same log offsets.
+ */
     public Statement deriveAgain(DayClosed closed) throws IOException {
         return log.derive(Days.of(closed.day(), closed.day()), closed.ends())
                 .statements()

@@ -19,15 +19,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes statements of the log, which it reads from the beginning: what is stored today may have
- * been written years ago. Blocking; for one thread.
+ * Computes usage statements from the log. It reads from the beginning, because data stored today may have been written years ago. Blocking; not thread-safe.
  */
 public final class UsageLog {
     /**
-     * Statements, and what they were made of.
-     *
-     * @param ends how far each topic was read, by partition
-     */
+ * Statements and the log range that they cover.
+ * @param ends the end offset of each partition, by topic
+ */
     public record Derived(List<Statement> statements, Map<String, List<Long>> ends) {}
 
     private final KafkaAccess kafka;
@@ -36,7 +34,9 @@ public final class UsageLog {
         this.kafka = kafka;
     }
 
-    /** When the first bucket was made or the first node joined; nothing in a new cluster. */
+    /**
+ * Returns the day of the first bucket or node event, or empty in a new cluster.
+ */
     public Optional<Day> firstDay() {
         long[] firstMs = {Long.MAX_VALUE};
         EventFeed owners = owners();
@@ -49,10 +49,9 @@ public final class UsageLog {
     }
 
     /**
-     * Folds the log.
-     *
-     * @param until ends of an earlier statement, to make the same again; null: all there is by now
-     */
+ * Folds the log into statements.
+ * @param until the end offsets of an earlier statement to reproduce, or null for the current end offsets
+ */
     public Derived derive(Days days, @Nullable Map<String, List<Long>> until) throws IOException {
         EventFeed uses = uses(days);
         EventFeed owners = owners();
@@ -66,7 +65,7 @@ public final class UsageLog {
                         switch (entry.value()) {
                             case BucketEvent event -> buckets.apply(event, entry.timestampMs());
                             case NodeEvent event -> nodes.apply(event, entry.timestampMs());
-                            default -> throw new IllegalStateException("read " + entry.topic());
+                            default -> throw new IllegalStateException("unexpected topic " + entry.topic());
                         }
                     });
             UsageFold fold = new UsageFold(days, buckets, nodes, sizes);
@@ -78,7 +77,9 @@ public final class UsageLog {
         }
     }
 
-    /** Those of owners last: who uses a bucket has made it before. */
+    /**
+ * Reads the owner topics' end offsets last, so that they include the creation of every bucket that is used.
+ */
     private static Map<String, List<Long>> ends(EventFeed uses, EventFeed owners) {
         Map<String, List<Long>> ends = new TreeMap<>(uses.ends());
         ends.putAll(owners.ends());
@@ -89,7 +90,9 @@ public final class UsageLog {
         return new EventFeed(kafka, Map.of(Topics.BUCKET_EVENTS, 0L, Topics.NODE_EVENTS, 0L));
     }
 
-    /** What is answered counts on its day alone. */
+    /**
+ * Opens the usage topics. Requests count only on their own day, so earlier ones are not read.
+ */
     private EventFeed uses(Days days) {
         long beginMs = days.first().beginMs();
         return new EventFeed(

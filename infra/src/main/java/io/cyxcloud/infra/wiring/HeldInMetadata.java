@@ -9,9 +9,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What metadata says of one node's shards. Thread-safe.
- *
- * @param metadata the way to it at the moment
+ * Lists the shards that the metadata service records for one node. Thread-safe.
+ * @param metadata supplies the current metadata client
  */
 public record HeldInMetadata(Supplier<Metadata> metadata, NodeId node)
         implements KnownShards.Source {

@@ -17,11 +17,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The data path's directory of chunks: places by the cluster map that this process follows, and
- * asks metadata where chunks are. Owns neither. Thread-safe.
+ * The data path's chunk directory. It places new chunks using this process's cluster map and locates existing ones through the metadata service. It closes neither. Thread-safe.
  */
 public final class PlacedChunkDirectory implements ChunkDirectory {
-    /** What one question to metadata may ask for. */
     private static final int CHUNKS_ASKED_MAX = 1_000;
 
     private final ClusterView cluster;

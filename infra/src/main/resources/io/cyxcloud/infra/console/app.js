@@ -1,4 +1,4 @@
-// Signs in, and shows the page that the address names.
+// Handles sign-in and routes to the page named in the URL.
 import {ask, el, every, problem, Refused} from './page.js';
 import {slider} from './moment.js';
 import {overview} from './overview.js';
@@ -26,7 +26,7 @@ function route() {
   if (leave) leave();
   leave = null;
   const [page = '', ...rest] = location.hash.replace(/^#\//, '').split('/').map(decodeURIComponent);
-  const place = el('div', {}, el('p', {class: 'quiet-text'}, 'Looking…')); // a late answer fills what is no longer shown
+  const place = el('div', {}, el('p', {class: 'quiet-text'}, 'Loading…')); // a late response only fills this detached element
   const pages = {
     '': () => overview(place, showState),
     events: () => events(place),
@@ -41,7 +41,7 @@ function route() {
     if (link.dataset.page === tab) link.setAttribute('aria-current', 'page');
     else link.removeAttribute('aria-current');
   });
-  momentBar.hidden = tab === 'events' || tab === 'users'; // of which there is no past
+  momentBar.hidden = tab === 'events' || tab === 'users'; // these pages have no point-in-time view
   main.replaceChildren(place);
   const ends = pages[shown]();
   leave = typeof ends === 'function' ? ends : null;
@@ -74,8 +74,8 @@ function signIn() {
     el('img', {src: 'icon.svg', alt: '', width: 44, height: 44}), el('h1', {}, 'CyxCloud'),
     el('label', {for: 'key'}, 'Access key'), key, el('label', {for: 'secret'}, 'Secret key'), secret,
     el('button', {class: 'primary'}, 'Sign in'), said,
-    el('p', {class: 'quiet-text'}, 'The key pair that the cluster was made with, or one that is shown its health; ', el('code', {}, './cyxcloud dev'),
-      ' keeps it in ', el('code', {}, 'data/credentials'), '.'));
+    el('p', {class: 'quiet-text'}, 'Use the root key pair or the health-only key pair. ', el('code', {}, './cyxcloud dev'),
+      ' stores the root key pair in ', el('code', {}, 'data/credentials'), '.'));
   form.addEventListener('submit', async event => {
     event.preventDefault();
     said.textContent = '';
@@ -108,7 +108,7 @@ document.getElementById('theme').addEventListener('click', () => {
   localStorage.setItem('theme', root.dataset.theme);
 });
 
-// g and then a letter goes to a page
+// Pressing g and then a letter opens a page.
 let going = 0;
 document.addEventListener('keydown', event => {
   if (bar.hidden || event.ctrlKey || event.metaKey || event.altKey || /INPUT|SELECT|TEXTAREA/.test(event.target.tagName)) return;

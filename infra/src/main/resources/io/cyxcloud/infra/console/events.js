@@ -1,9 +1,9 @@
-// Events as the log takes them.
+// Live view of the event log.
 import {ask, card, el, problem} from './page.js';
 
 const ROWS_MAX = 400;
 
-/** What one sees of an event before it is opened. */
+/** Returns the one-line summary of a collapsed event. */
 function gist(value) {
   const parts = [];
   const walk = node => {
@@ -25,7 +25,7 @@ export function events(main) {
   let seen = 0;
   const rows = el('ol', {class: 'events', 'aria-label': 'Events, newest first'});
   const said = el('span', {class: 'quiet-text', role: 'status'}, 'connecting');
-  const topic = el('select', {id: 'f-topic', onchange: connect}, el('option', {value: ''}, 'all but heartbeats, access log'));
+  const topic = el('select', {id: 'f-topic', onchange: connect}, el('option', {value: ''}, 'all except heartbeats, access log'));
   const node = el('select', {id: 'f-node', onchange: connect}, el('option', {value: ''}, 'any'));
   const suggestions = el('datalist', {id: 'f-buckets'}); // the first page only: any name can be typed
   const bucket = el('input', {id: 'f-bucket', type: 'search', list: 'f-buckets', placeholder: 'any, or type a name', onchange: connect});
@@ -73,7 +73,7 @@ export function events(main) {
     const parameters = new URLSearchParams({topics: topic.value, node: node.value, bucket: bucket.value});
     source = new EventSource('api/events?' + parameters);
     source.onopen = () => { said.textContent = 'live'; };
-    source.onerror = () => { said.textContent = source.readyState === 2 ? 'refused: too many streams, or signed out' : 'connecting again'; };
+    source.onerror = () => { said.textContent = source.readyState === 2 ? 'rejected: too many streams, or signed out' : 'reconnecting'; };
     source.onmessage = message => {
       seen++;
       waiting.push(JSON.parse(message.data));
@@ -85,7 +85,7 @@ export function events(main) {
 
   function toggle() {
     paused = !paused;
-    pause.textContent = paused ? 'Go on' : 'Pause';
+    pause.textContent = paused ? 'Resume' : 'Pause';
     if (!paused) flush();
   }
 

@@ -1,11 +1,11 @@
-// The moment that the pages show: now, or one that the log's history still has.
+// Selects the point in time that the pages show: now, or a time within the history window.
 import {ago, ask, el, moment, time} from './page.js';
 
 const MINUTE = 60_000;
 const STEPS = {ArrowLeft: -MINUTE, ArrowDown: -MINUTE, ArrowRight: MINUTE, ArrowUp: MINUTE, PageDown: -60 * MINUTE, PageUp: 60 * MINUTE};
 const SETTLE_MS = 200;
 
-/** Fills the bar; calls `changed` when another moment was chosen. */
+/** Renders the slider and calls `changed` when the selected time changes. */
 export async function slider(bar, changed) {
   const kept = await ask('history');
   let newest = kept.nowMs;

@@ -40,7 +40,7 @@ export async function buckets(main, prefix) {
 
 function crumbs(bucket, prefix) {
   const parts = prefix.split('/').slice(0, -1);
-  return el('nav', {class: 'crumbs', 'aria-label': 'Where this is'}, el('a', {href: '#/buckets'}, 'Buckets'), ' / ',
+  return el('nav', {class: 'crumbs', 'aria-label': 'Breadcrumbs'}, el('a', {href: '#/buckets'}, 'Buckets'), ' / ',
     el('a', {href: link('objects', bucket, '')}, bucket),
     parts.map((part, i) => [' / ', el('a', {href: link('objects', bucket, parts.slice(0, i + 1).join('/') + '/')}, part)]));
 }
@@ -67,7 +67,7 @@ export async function objects(main, bucket, prefix) {
     main.replaceChildren(el('div', {class: 'row'}, crumbs(bucket, prefix), search), el('section', {class: 'card'},
       body.children.length ? el('div', {class: 'scroll'}, el('table', {}, el('thead', {}, el('tr', {},
         el('th', {scope: 'col'}, 'Key'), el('th', {scope: 'col', class: 'right'}, 'Size'), el('th', {scope: 'col'}, 'Class'),
-        el('th', {scope: 'col'}, 'Modified'))), body)) : el('p', {class: 'quiet-text'}, 'There is nothing here.'), more));
+        el('th', {scope: 'col'}, 'Modified'))), body)) : el('p', {class: 'quiet-text'}, 'No objects found.'), more));
   } catch (failure) {
     main.replaceChildren(crumbs(bucket, prefix), problem(failure));
   }
@@ -80,13 +80,13 @@ function shardMap(chunk) {
     const held = holders.filter(shard => shard.acknowledged);
     const kind = chunk.missing.includes(index) ? 'bad' : held.length ? 'good' : 'settling';
     const words = `shard ${index}: ` + (held.length ? 'on ' + held.map(shard => shard.node).join(', ')
-      : kind === 'bad' ? 'missing' : 'on its way to ' + holders.map(shard => shard.node).join(', '));
+      : kind === 'bad' ? 'missing' : 'in flight to ' + holders.map(shard => shard.node).join(', '));
     cells.push(el('span', {class: 'shard ' + kind + (index < chunk.dataShards ? '' : ' parity'), title: words, 'aria-label': words},
       el('b', {}, String(index)), el('small', {}, (held[0] || holders[0] || {node: 'nowhere'}).node)));
   }
   return el('div', {class: 'chunk'}, el('div', {class: 'row'},
     el('h3', {}, 'Chunk ' + chunk.index),
-    el('span', {class: 'quiet-text'}, `${chunk.scheme}, ${bytes(chunk.lengthBytes)} in shards of ${bytes(chunk.shardSizeBytes)}, ${chunk.left} of ${chunk.shardCount} left`)),
+    el('span', {class: 'quiet-text'}, `${chunk.scheme}, ${bytes(chunk.lengthBytes)} in shards of ${bytes(chunk.shardSizeBytes)}, ${chunk.available} of ${chunk.shardCount} available`)),
   el('div', {class: 'shards'}, cells));
 }
 
@@ -108,7 +108,7 @@ export async function object(main, bucket, key, version) {
       ['Retained', shown.retainedUntilMs ? `${shown.retention.toLowerCase()} until ${time(shown.retainedUntilMs)}` : ''],
       ...Object.entries(shown.checksums), ...Object.entries(shown.tags).map(([name, value]) => ['Tag ' + name, value]),
       ...Object.entries(shown.metadata).map(([name, value]) => ['x-amz-meta-' + name, value]),
-    ]) : el('p', {class: 'quiet-text'}, 'This version is a delete marker, or there is none.')));
+    ]) : el('p', {class: 'quiet-text'}, 'This version is a delete marker or does not exist.')));
     if (found.versions.length) parts.push(card('Versions', table(['Version', 'Size', 'Modified', ''], found.versions.map(one => el('tr', {},
       el('td', {class: 'mono'}, one.deleteMarker ? one.id : el('a', {href: link('object', bucket, key, one.id)}, one.id)),
       el('td', {}, one.deleteMarker ? 'delete marker' : bytes(one.sizeBytes)), el('td', {}, time(one.modifiedMs)),
@@ -124,7 +124,7 @@ export async function object(main, bucket, key, version) {
 
 function where(body, parameters) {
   if (body.kind === 'inline') {
-    return card('Where it is', el('p', {}, `Sealed in the log itself (${number(body.sealedBytes)} bytes): small objects have no shards.`));
+    return card('Storage', el('p', {}, `Encrypted inline in the log (${number(body.sealedBytes)} bytes): small objects have no shards.`));
   }
   const chunks = el('div', {}, body.chunks.map(shardMap));
   const next = el('button', {type: 'button'}, 'More chunks');
@@ -150,6 +150,6 @@ function where(body, parameters) {
   });
   settle();
   const total = body.streams.reduce((sum, one) => sum + one.chunks, 0);
-  return card('Where its shards are', el('p', {class: 'quiet-text'},
+  return card('Shard locations', el('p', {class: 'quiet-text'},
     `${plural(total, 'chunk')} in ${plural(body.streams.length, 'stream')}. Filled: data; outlined: parity.`), chunks, next);
 }

@@ -1,4 +1,4 @@
-// How the cluster is: verdict, figures, plots, map, redundancy, repair.
+// Cluster overview: health, key figures, plots, node map, redundancy and repair.
 import {ago, ask, askThen, bytes, card, el, every, moment, number, percent, plural, problem, time} from './page.js';
 import {Plot} from './plot.js';
 
@@ -18,21 +18,21 @@ function figures(status) {
     figure('Nodes', `${answering} of ${status.nodes.length}`, 'healthy', answering < status.nodes.length ? 'warn' : ''),
     redundancy && figure('Chunks', number(redundancy.chunks),
       redundancy.lost ? plural(redundancy.lost, 'chunk') + ' cannot be read'
-        : redundancy.degraded ? number(redundancy.degraded) + ' miss shards'
-          : redundancy.settling ? `${number(redundancy.settling)} with shards on their way` : 'all whole',
+        : redundancy.degraded ? number(redundancy.degraded) + ' degraded'
+          : redundancy.settling ? `${number(redundancy.settling)} with writes in flight` : 'all fully redundant',
       redundancy.lost ? 'bad' : redundancy.degraded ? 'warn' : ''),
     figure('Used', percent(used), `${bytes(status.capacity.usedBytes)} of ${bytes(status.capacity.totalBytes)}`,
       used > 0.9 ? 'bad' : used > 0.75 ? 'warn' : ''),
     status.stored && figure('Stored', bytes(status.stored.bytes),
       `${plural(status.stored.objects, 'object')}, ${plural(status.stored.buckets, 'bucket')}`),
-    figure('Under repair', number(status.repair.underWay),
-      `${plural(status.repair.rebuiltInMinute, 'shard')} back in a minute`, status.repair.failedInMinute ? 'warn' : ''),
+    figure('Under repair', number(status.repair.inFlight),
+      `${plural(status.repair.rebuiltInMinute, 'shard')} rebuilt in the last minute`, status.repair.failedInMinute ? 'warn' : ''),
   ];
 }
 
 function nodeTile(node, open) {
   const fill = node.capacityBytes ? node.usedBytes / node.capacityBytes : 0;
-  const silent = !node.heardMs;
+  const silent = !node.lastHeartbeatMs;
   return el('button', {
     class: 'node ' + node.health, type: 'button',
     'aria-label': `${node.id}, ${node.health}, ${percent(fill)} full`,
@@ -60,14 +60,14 @@ function map(nodes, open) {
 function nodeDetail(node, nowMs = Date.now()) {
   if (!node) return null;
   const rows = [
-    ['State', node.health + (node.order ? `, order: ${node.order}` : '')],
-    ['Place', `${node.datacenter}, ${node.rack}`],
+    ['State', node.health + (node.order ? `, admin state: ${node.order}` : '')],
+    ['Location', `${node.datacenter}, ${node.rack}`],
     ['Address', node.endpoint],
     ['Used', `${bytes(node.usedBytes)} of ${bytes(node.capacityBytes)}`],
-    ['Last heard', node.heardMs ? ago(node.heardMs, nowMs) : 'not in the seconds before'],
+    ['Last heartbeat', node.lastHeartbeatMs ? ago(node.lastHeartbeatMs, nowMs) : 'none recently'],
   ];
-  if (node.complaint) rows.push(['It says', node.complaint]);
-  if (node.heardMs) {
+  if (node.problem) rows.push(['Reported problem', node.problem]);
+  if (node.lastHeartbeatMs) {
     rows.push(['Requests in flight', number(node.requestsInFlight)],
       ['Reads, p99', (node.readP99Us / 1000).toFixed(2) + ' ms'],
       ['Durable writes, p99', (node.writeP99Us / 1000).toFixed(2) + ' ms'],
@@ -79,40 +79,40 @@ function nodeDetail(node, nowMs = Date.now()) {
 }
 
 function histogram(redundancy) {
-  if (!redundancy) return el('p', {class: 'quiet-text'}, 'Metadata does not tell.');
-  if (!redundancy.chunks) return el('p', {class: 'quiet-text'}, 'There are no chunks: small objects travel in the log.');
+  if (!redundancy) return el('p', {class: 'quiet-text'}, 'Redundancy counts are unavailable.');
+  if (!redundancy.chunks) return el('p', {class: 'quiet-text'}, 'There are no chunks: small objects are stored inline in the log.');
   return el('div', {}, redundancy.classes.map(one => {
     const most = Math.max(...one.levels.map(level => level.chunks));
     return el('div', {class: 'levels'}, el('h3', {}, `${one.name}, ${one.shards} shards`),
       one.levels.map(level => {
-        const whole = level.left === one.shards;
+        const whole = level.available === one.shards;
         const kind = level.settling ? 'settling' : whole ? 'good' : level.survives < 0 ? 'bad'
           : level.survives === 0 ? 'critical' : 'warn';
-        const meaning = level.settling ? 'on their way' : level.survives < 0 ? 'cannot be read'
+        const meaning = level.settling ? 'writes in flight' : level.survives < 0 ? 'cannot be read'
           : `survive any ${level.survives} losses`;
         return el('div', {class: 'level ' + kind},
-          el('span', {class: 'of'}, `${level.left} of ${one.shards}`),
+          el('span', {class: 'of'}, `${level.available} of ${one.shards}`),
           el('span', {class: 'bar'}, el('span', {style: {width: Math.max(1, level.chunks / most * 100) + '%'}})),
           el('span', {class: 'count'}, number(level.chunks)),
           el('span', {class: 'meaning'}, meaning));
       }));
-  }), el('p', {class: 'quiet-text'}, `Counted ${Math.round(redundancy.ageMs / 1000)} s ago from what nodes acknowledged.`));
+  }), el('p', {class: 'quiet-text'}, `Counted ${Math.round(redundancy.ageMs / 1000)} s ago from shard acknowledgements.`));
 }
 
 function repairs(repair) {
-  if (!repair.underWay) {
+  if (!repair.inFlight) {
     return el('p', {class: 'quiet-text'}, 'Nothing is being rebuilt or moved.');
   }
   return el('div', {class: 'scroll'}, el('table', {}, el('thead', {}, el('tr', {},
-    ['Chunk', 'Shards', 'Why', 'Attempt', 'Since'].map(name => el('th', {scope: 'col'}, name)))),
+    ['Chunk', 'Shards', 'Reason', 'Attempt', 'Since'].map(name => el('th', {scope: 'col'}, name)))),
   el('tbody', {}, repair.commands.slice(0, 20).map(one => el('tr', {},
     el('td', {class: 'mono'}, one.stream.slice(0, 8) + '/' + one.chunk),
     el('td', {}, one.targets.map(target => `${target.shard} to ${target.node}`).join(', ')),
     el('td', {}, one.reason), el('td', {}, String(one.attempt)), el('td', {}, ago(one.atMs)))))),
-  repair.underWay > 20 ? el('p', {class: 'quiet-text'}, `and ${number(repair.underWay - 20)} more`) : null);
+  repair.inFlight > 20 ? el('p', {class: 'quiet-text'}, `and ${number(repair.inFlight - 20)} more`) : null);
 }
 
-/** The map as it was: of the past there are no counts of chunks. */
+/** Renders the cluster map at a past time. Chunk counts are not available for the past. */
 async function past(main) {
   try {
     const status = await askThen('status');
@@ -133,7 +133,7 @@ async function past(main) {
   }
 }
 
-/** Fills the page; returns what ends it. */
+/** Renders the page and returns a function that stops its updates. */
 export function overview(main, onStatus) {
   if (moment.at) return past(main);
   const verdict = el('div', {class: 'verdict'});
@@ -143,11 +143,11 @@ export function overview(main, onStatus) {
   const levels = el('div');
   const repairBox = el('div');
   const plots = [
-    new Plot('Object commands a second', [{key: 'objectCommands'}], value => value.toFixed(value < 10 ? 1 : 0)),
-    new Plot('Shard events a second', [{key: 'shardEvents'}], value => value.toFixed(value < 10 ? 1 : 0)),
+    new Plot('Object commands per second', [{key: 'objectCommands'}], value => value.toFixed(value < 10 ? 1 : 0)),
+    new Plot('Shard events per second', [{key: 'shardEvents'}], value => value.toFixed(value < 10 ? 1 : 0)),
     new Plot('Slowest node, p99', [{key: 'writeP99Us', label: 'write'}, {key: 'readP99Us', label: 'read'}],
       value => (value / 1000).toFixed(value < 10000 ? 1 : 0) + ' ms'),
-    new Plot('Repair', [{key: 'incomplete', label: 'chunks not whole'}, {key: 'repairsUnderWay', label: 'under way'}],
+    new Plot('Repair', [{key: 'incomplete', label: 'incomplete chunks'}, {key: 'repairsInFlight', label: 'in flight'}],
       value => String(Math.round(value))),
   ];
   let status = null;
@@ -169,7 +169,7 @@ export function overview(main, onStatus) {
       onStatus(status);
       verdict.replaceChildren(...status.reasons.map(reason =>
         el('p', {class: 'reason ' + status.state}, reason)));
-      if (!status.nodes) return; // no more is known
+      if (!status.nodes) return; // the cluster is unreachable
       figureRow.replaceChildren(...figures(status).filter(Boolean));
       const focused = document.activeElement?.getAttribute('aria-label')?.split(',')[0];
       mapBox.replaceChildren(map(status.nodes, open));
@@ -189,7 +189,7 @@ export function overview(main, onStatus) {
       const series = await ask('series');
       if (series.atMs.length) plots.forEach(plot => plot.draw(series));
     } catch {
-      // the status says what is the matter
+      // the status poll reports the error
     }
   });
   return () => {

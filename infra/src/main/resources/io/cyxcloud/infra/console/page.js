@@ -1,6 +1,6 @@
-// What all pages use: elements, numbers for people, questions to the server.
+// Shared by all pages: DOM helpers, number formatting and API requests.
 
-/** Makes an element; children are elements or text, never markup. */
+/** Creates an element; children are elements or text, never markup. */
 export function el(tag, attributes = {}, ...children) {
   const made = document.createElement(tag);
   for (const [name, value] of Object.entries(attributes)) {
@@ -50,7 +50,7 @@ export class Refused extends Error {
   }
 }
 
-/** Asks; throws Refused with the server's words. */
+/** Sends an API request. Throws Refused with the server's error message. */
 export async function ask(path, parameters = {}, options = {}) {
   const query = new URLSearchParams(parameters).toString();
   const answer = await fetch('api/' + path + (query ? '?' + query : ''), options);
@@ -60,14 +60,14 @@ export async function ask(path, parameters = {}, options = {}) {
   return json;
 }
 
-/** What pages are about: `at` is null for now, or a past time in Unix ms. */
+/** The selected point in time: `at` is null for now, or a past time in Unix ms. */
 export const moment = {at: null};
 
-/** Asks for what there was at that moment. */
+/** Sends an API request as of the selected point in time. */
 export const askThen = (path, parameters = {}) =>
   ask(path, moment.at ? {...parameters, asOf: moment.at} : parameters);
 
-/** A page that went wrong says so in its place. */
+/** Returns an error card to show in place of a page. */
 export function problem(failure) {
   return el('div', {class: 'card problem', role: 'alert'}, failure.message || String(failure));
 }
@@ -76,7 +76,7 @@ export function card(title, ...children) {
   return el('section', {class: 'card'}, el('h2', {}, title), ...children);
 }
 
-/** Repeats work while its page is shown; returns what ends it. */
+/** Repeats a task while the page is visible. Returns a function that stops it. */
 export function every(ms, work) {
   let ended = false;
   let timer = 0;

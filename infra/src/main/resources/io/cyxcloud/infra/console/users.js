@@ -12,7 +12,7 @@ export async function users(main) {
         el('td', {}, user.keys.length ? user.keys.map(key => el('div', {class: 'mono'}, key.accessKey, ' ',
           el('span', {class: 'badge ' + (key.status === 'ACTIVE' ? 'healthy' : 'degraded')}, key.status.toLowerCase()))) : 'none'))))))
       : el('p', {class: 'quiet-text'}, 'There are no users: only the root key pair.'),
-    el('p', {class: 'quiet-text'}, 'Made and changed by ', el('code', {}, 'cyxcloud user'), '; secrets are shown once, when a key is made.'),
+    el('p', {class: 'quiet-text'}, 'Manage users with ', el('code', {}, 'cyxcloud user'), '. A secret is shown only once, when its key is created.'),
     found.truncated ? el('p', {class: 'quiet-text'}, 'There are more: only the first 1,000 are shown.') : null));
   } catch (failure) {
     main.replaceChildren(problem(failure));

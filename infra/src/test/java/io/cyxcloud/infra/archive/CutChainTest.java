@@ -18,7 +18,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An export of some steps in a folder, and what may happen to it. */
+/**
+ * Tests a manifest chain in a directory, including damage and concurrent writers.
+ */
 class CutChainTest {
     private static final String TOPIC = Topics.OBJECT_COMMANDS.name();
 
@@ -69,14 +71,14 @@ class CutChainTest {
         Path manifest = folder.resolve("export").resolve(Cut.manifest(2));
         Files.writeString(
                 manifest, Files.readString(manifest).replace("\"madeMs\" : 2", "\"madeMs\" : 9"));
-        assertThatThrownBy(this::read).hasMessageContaining("does not follow the one before");
+        assertThatThrownBy(this::read).hasMessageContaining("does not follow the previous manifest");
     }
 
     @Test
     void ofTwoThatWriteTheSameStepOneIsRefused() throws IOException {
         add(1, true);
         Link second = add(2, true);
-        assertThat(chain.add(second.cut())).as("an answer that was lost").isEqualTo(second);
+        assertThat(chain.add(second.cut())).as("a retry after a lost response").isEqualTo(second);
         assertThatThrownBy(() -> add(2, false)).hasMessageContaining("another export writes");
         assertThat(chain.last()).contains(second);
         try (Stream<Path> files = Files.list(folder.resolve("export"))) {

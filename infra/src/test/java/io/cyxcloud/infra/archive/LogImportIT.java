@@ -23,7 +23,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Imports into brokers that are new to each test, as they have to be. */
+/**
+ * Tests imports. Each test gets a new broker, as an import requires.
+ */
 class LogImportIT {
     @TempDir private Path folder;
     private TestBroker broker;
@@ -38,7 +40,9 @@ class LogImportIT {
         broker.close();
     }
 
-    /** Into topics that are there already, as after {@code topics create}. */
+    /**
+ * Imports into existing empty topics, as after {@code topics create}.
+ */
     @Test
     void anImportKeepsOffsetsAndTimes() throws Exception {
         SampleExport export = new SampleExport(new ArchiveFolder(folder.resolve("export")));
@@ -75,11 +79,11 @@ class LogImportIT {
         Files.write(second, whole);
         assertThatThrownBy(this::importLog)
                 .isInstanceOf(OperatorException.class)
-                .hasMessageContaining("an import was cut off here")
-                .hasMessageContaining("delete their folders");
+                .hasMessageContaining("a previous import was interrupted")
+                .hasMessageContaining("delete their data directories");
         try (BrokerLink link = new BrokerLink(broker.impatient())) {
             assertThatThrownBy(link::awaitTopics)
-                    .hasMessageContaining("an import of the log has not ended");
+                    .hasMessageContaining("an import of the log has not finished");
         }
     }
 
@@ -88,7 +92,9 @@ class LogImportIT {
                 .run();
     }
 
-    /** Of all partitions in turn, with times long past. */
+    /**
+ * Returns commands spread round-robin over the partitions, with old timestamps.
+ */
     private static List<LoggedRecord> commands(int from, int to) {
         return IntStream.range(from, to)
                 .mapToObj(i ->

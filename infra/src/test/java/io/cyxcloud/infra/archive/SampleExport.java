@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Writes steps of records that no broker ever had. */
+/**
+ * Writes export steps from synthetic records.
+ */
 public final class SampleExport {
     private static final AvroCodec<LoggedRecord> CODEC = AvroCodec.ofEvents(LoggedRecord.class);
 
@@ -23,7 +25,9 @@ public final class SampleExport {
         this.chain = new CutChain(archive);
     }
 
-    /** One more step, or a rival of one that is there. */
+    /**
+ * Adds a step. Reusing a step number simulates a conflicting writer.
+ */
     public Link add(long number, boolean whole, List<LoggedRecord> records) throws IOException {
         byte[] file;
         try (ContainerFile<LoggedRecord> container = new ContainerFile<>(CODEC)) {

@@ -7,7 +7,9 @@ import java.util.concurrent.CountDownLatch;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** Given looks one of which fails, when all is done, then it is not as if nothing was found. */
+/**
+ * Tests that a failed task cannot be mistaken for a clean audit.
+ */
 class CrewTest {
     @Test
     void anErrorInALookIsNotAnEmptyResult() {
@@ -34,6 +36,6 @@ class CrewTest {
             assertThatThrownBy(crew::finish).isInstanceOf(IllegalStateException.class);
         }
         assertThat(stopped.getCount()).isZero();
-        assertThat(findings.isFull()).as("that is another thing").isFalse();
+        assertThat(findings.isFull()).as("stopped is not the same as full").isFalse();
     }
 }

@@ -37,7 +37,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Given something that was found, and what is so by now, when it is looked at again. */
+/**
+ * Tests the recheck of an earlier finding against the current cluster state.
+ */
 class SecondLookTest {
     private static final ChunkId CHUNK = new ChunkId(new StreamId(new UUID(1, 2)), 0);
     private static final int SHARDS = StorageClass.COMPACT.scheme().totalShards();
@@ -64,7 +66,9 @@ class SecondLookTest {
                         new WrappedKey("k", Bytes.EMPTY, Bytes.copyOf(new byte[8]))));
     }
 
-    /** Shard i of the chunk is on node i; two nodes a datacenter. */
+    /**
+ * Shard i of the chunk is on node i, with two nodes per datacenter.
+ */
     private static final class Now implements SecondLook.Sources {
         final Set<Integer> lost = new HashSet<>();
         final Set<StreamUse> deleted = new HashSet<>();
@@ -160,7 +164,7 @@ class SecondLookTest {
 
     @Test
     void aNodeThatWasSilentWasNotComparedAlthoughItAnswersNow() {
-        Finding silent = Finding.ofNode(NODE, "no answer");
+        Finding silent = Finding.ofNode(NODE, "no response");
         assertThat(new SecondLook(new Now()).left(silent)).containsExactly(silent);
     }
 
@@ -206,14 +210,14 @@ class SecondLookTest {
                 .containsExactly(FindingKind.SHARD_UNCOUNTED);
         now.sound = false;
         assertThat(now.left(FindingKind.SHARD_UNCOUNTED, null)).isEmpty();
-        now.lost.add(0); // a location does not list what is gone
+        now.lost.add(0); // a chunk location omits shards that are gone
         assertThat(now.left(FindingKind.SHARD_UNCOUNTED, use(1)))
-                .as("it is no copy that can be counted on")
+                .as("a corrupt copy does not count")
                 .containsExactly(FindingKind.INCOMPLETE);
         now.inIndex = ShardState.NOT_SEEN;
         for (StreamUse use : Arrays.asList(null, use(1))) {
             assertThat(now.left(FindingKind.SHARD_UNCOUNTED, use))
-                    .as("nobody called it corrupt")
+                    .as("it was never recorded as corrupt")
                     .containsExactly(FindingKind.SHARD_UNCOUNTED);
         }
     }
@@ -222,7 +226,7 @@ class SecondLookTest {
     void whatAnObjectNeedsIsNotLookedForInTheIndex() {
         Now now = new Now();
         now.onDisk = false;
-        now.inIndex = null; // the chunk's row counts on it, the index has lost it
+        now.inIndex = null; // the chunk row expects the shard, but the index has lost it
         assertThat(now.left(FindingKind.SHARD_ABSENT, use(1)))
                 .containsExactly(FindingKind.SHARD_ABSENT);
         assertThat(now.left(FindingKind.SHARD_ABSENT, null)).isEmpty();

@@ -47,7 +47,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The broker that we run ourselves, as the child process that it is; one for all tests. */
+/**
+ * Tests the embedded broker, run as a child process that all tests share.
+ */
 class BrokerIT {
     private static final ConfigResource OBJECT_EVENTS =
             new ConfigResource(ConfigResource.Type.TOPIC, Topics.OBJECT_EVENTS.name());
@@ -109,7 +111,9 @@ class BrokerIT {
         }
     }
 
-    /** The diagnosis while a flush interval is 1,000 records. Restores the setting. */
+    /**
+ * Returns the diagnosis while a flush interval is set to 1,000 records, then restores the setting.
+ */
     private static Diagnosis diagnoseWith(Admin admin, ConfigResource resource, String setting)
             throws Exception {
         ConfigEntry entry = new ConfigEntry(setting, "1000");
@@ -237,7 +241,9 @@ class BrokerIT {
                 Topics.PLACEMENTS.name(), partition, null, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Of as many records as there are partitions: "partition text". */
+    /**
+ * Reads as many committed records as there are partitions, each as "partition text".
+ */
     private List<String> readCommitted(int partitions) {
         List<String> read = new ArrayList<>();
         try (Consumer<byte[], byte[]> consumer = broker.reader(Topics.PLACEMENTS, partitions)) {

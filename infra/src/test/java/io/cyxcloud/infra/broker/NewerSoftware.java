@@ -33,8 +33,7 @@ import org.apache.avro.io.EncoderFactory;
 import org.awaitility.Awaitility;
 
 /**
- * It writes records by schemas that this software lacks, and tells the log of them before: then
- * this software reads such records, but folds none into state.
+ * Simulates a newer version that publishes a new schema and writes records with it. This version can then read those records, but does not fold them into state.
  */
 final class NewerSoftware {
     private static final int HEADER_BYTES = 5;

@@ -27,7 +27,9 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Somebody else's Kafka, which wants TLS and a password. */
+/**
+ * Tests against an external Kafka broker that requires TLS and a password.
+ */
 class SecuredBrokerIT {
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String LOGIN =
@@ -55,7 +57,7 @@ class SecuredBrokerIT {
                                 "PEM",
                                 "ssl.truststore.location",
                                 tls.authority().toString()));
-        // so long that a record which is not flushed never arrives
+        // long enough that an unflushed record never arrives
         var limits = new EventLog.Limits(600_000, 1 << 20, SOON, Duration.ofHours(1), true);
         var topic = Topics.OBJECT_COMMANDS;
         Process broker = start(kafka, tls);

@@ -18,7 +18,9 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/** A broker in a process of its own, with all topics. */
+/**
+ * A broker in a separate process, with all topics created.
+ */
 public final class TestBroker implements AutoCloseable {
     private final Path folder;
     private final ConfigLoader settings;
@@ -47,12 +49,16 @@ public final class TestBroker implements AutoCloseable {
         return broker;
     }
 
-    /** How to reach it. */
+    /**
+ * Returns the configuration for connecting to this broker.
+ */
     public CyxConfig.Kafka kafka() {
         return settings.load().kafka();
     }
 
-    /** The same for who does not wait. */
+    /**
+ * Returns the same configuration with a wait limit of one second.
+ */
     public CyxConfig.Kafka impatient() {
         return settings.copy().set("kafka.waitMax", "1s", "test").load().kafka();
     }
@@ -61,7 +67,9 @@ public final class TestBroker implements AutoCloseable {
         return process;
     }
 
-    /** After its end. */
+    /**
+ * Starts the broker again after it has exited.
+ */
     void startAgain() throws Exception {
         process = launch();
         try (BrokerLink link = new BrokerLink(kafka())) {
@@ -69,7 +77,9 @@ public final class TestBroker implements AutoCloseable {
         }
     }
 
-    /** Of what is committed in the first partitions, from their beginnings. */
+    /**
+ * Returns a read-committed consumer of the topic's first partitions, starting at the beginning.
+ */
     public Consumer<byte[], byte[]> reader(Topic<?> topic, int partitions) {
         Properties properties =
                 BrokerLink.access(kafka())

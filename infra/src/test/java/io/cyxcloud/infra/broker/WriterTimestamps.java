@@ -30,9 +30,8 @@ public final class WriterTimestamps implements AutoCloseable {
     }
 
     /**
-     * A broker applies metadata changes in order, and describes a change just before it applies it.
-     * So the first change is in force once a second one is described.
-     */
+ * A broker applies metadata changes in order, and reports a change just before applying it. The first change is therefore in effect once a second one is reported.
+ */
     private void set(String type) {
         alter(TopicDefinition.STAMPED_BY, type);
         alter("file.delete.delay.ms", type.equals(TopicDefinition.BY_WRITER) ? "60001" : "60000");

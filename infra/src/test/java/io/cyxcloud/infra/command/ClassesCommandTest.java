@@ -15,7 +15,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ClassesCommandTest {
-    /** So many nodes over so many datacenters, each a rack of its own. */
+    /**
+ * Returns a map with the nodes spread over the datacenters, one node per rack.
+ */
     private static ClusterMap map(int nodes, int datacenters) {
         return new ClusterMap(
                 1,
@@ -47,8 +49,8 @@ class ClassesCommandTest {
     void aClassThatHasNoRoomSaysWhatItNeeds() {
         assertThat(ClassesCommand.table(map(14, 4), StorageClass.ALL).lines())
                 .contains(
-                        "LOCAL     LRC(12,2,2)  refused: LOCAL needs 16 nodes: the 14 members have"
-                                + " room for 14");
+                        "LOCAL     LRC(12,2,2)  refused: LOCAL needs 16 nodes: the 14 members can hold"
+                                + " only 14 shards of a chunk");
     }
 
     @Test

@@ -57,7 +57,7 @@ class DigestReportTest {
     void timesAreInstantsOrNumbers() {
         assertThat(Moment.parseMs("1970-01-01T00:00:01Z")).isEqualTo(1_000);
         assertThat(Moment.parseMs("1000")).isEqualTo(1_000);
-        assertThatThrownBy(() -> Moment.parseMs("yesterday")).hasMessageContaining("is no time");
+        assertThatThrownBy(() -> Moment.parseMs("yesterday")).hasMessageContaining("invalid time");
         assertThatThrownBy(() -> Moment.parseMs("")).isInstanceOf(OperatorException.class);
     }
 }

@@ -52,7 +52,9 @@ class KeysCommandTest {
         FileKeyProvider.open(file).unwrap(wrapped).close();
     }
 
-    /** The drill: the file is gone, three people bring their shares. */
+    /**
+ * Deletes the key file and recovers it from three shares.
+ */
     @Test
     void aLostFileComesBackFromSharesWithAllItsKeys() throws IOException {
         String file = folder.resolve("master.key").toString();
@@ -82,14 +84,14 @@ class KeysCommandTest {
             shares.resolve("share-3").toString()
         };
         assertThat(run(Arrays.copyOf(recover, 6))).isEqualTo(1);
-        assertThat(errors.toString()).contains("2 different shares: 3 are needed");
+        assertThat(errors.toString()).contains("only 2 distinct shares were given: 3 are needed");
         assertThat(run(recover)).as(errors.toString()).isZero();
         FileKeyProvider after = FileKeyProvider.open(Path.of(file));
         after.unwrap(own).close();
         after.named("tenant", "").unwrap(named).close();
         assertThat(run("keys", "list", "--key-file", file)).isZero();
         assertThat(run("keys", "disable", "--key-file", file, "nobody")).isEqualTo(1);
-        assertThat(errors.toString()).contains("there is no key nobody");
+        assertThat(errors.toString()).contains("key nobody does not exist");
     }
 
     private static String[] keys(String verb, String[] opened, String... more) {
@@ -111,7 +113,7 @@ class KeysCommandTest {
                                 "--passphrase",
                                 passphrase.toString()))
                 .isEqualTo(1);
-        assertThat(errors.toString()).contains("is not there").hasLineCount(1);
+        assertThat(errors.toString()).contains("does not exist").hasLineCount(1);
         FileKeyProvider.open(file, passphrase);
         Path other = secret("other", "some other passphrase");
         assertThat(
@@ -123,6 +125,6 @@ class KeysCommandTest {
                                 "--current",
                                 other.toString()))
                 .isEqualTo(1);
-        assertThat(errors.toString()).contains("the passphrase does not open").hasLineCount(2);
+        assertThat(errors.toString()).contains("wrong passphrase for").hasLineCount(2);
     }
 }

@@ -66,7 +66,7 @@ class NodeCommandTest {
     void aDrainsProgressIsThatOfAllPartitions() {
         DrainProgress progress = new DrainProgress(2);
         progress.note(count(0, 30), 1_000);
-        assertThat(progress.line()).isEqualTo("counting what it holds (1 of 2 partitions)");
+        assertThat(progress.line()).isEqualTo("counting shards (1 of 2 partitions)");
         progress.note(count(1, 70), 2_000);
         assertThat(progress.line())
                 .isEqualTo("100 shards, 100.0 MiB left, 0.0 MiB/s, time unknown");
@@ -75,7 +75,7 @@ class NodeCommandTest {
         assertThat(progress.line()).isEqualTo("80 shards, 80.0 MiB left, 2.0 MiB/s, 40 s to go");
         progress.note(count(0, 0), 13_000);
         progress.note(count(1, 0), 14_000);
-        assertThat(progress.line()).isEqualTo("everything is copied; offline in a moment");
+        assertThat(progress.line()).isEqualTo("all shards are copied; going offline");
     }
 
     @Test

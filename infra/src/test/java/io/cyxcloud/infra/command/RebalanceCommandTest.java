@@ -29,12 +29,12 @@ class RebalanceCommandTest {
     @Test
     void theStatusSaysHowFarRepairMakesWay() {
         ForegroundPace pace = new ForegroundPace(PaceLimits.DEFAULT);
-        assertThat(RebalanceCommand.report(pace)).contains("100 %", "gateways read nothing");
+        assertThat(RebalanceCommand.report(pace)).contains("100 %", "no gateway reads");
         for (int second = 1; second <= 120; second++) {
             pace.heard(beat(second < 90 ? 2_000 : 9_000), 1_000L * second);
         }
         assertThat(RebalanceCommand.report(pace))
-                .contains("use 13 % of", "at a node, 2.0 in quiet times");
+                .contains("use 13 % of", "at a node, baseline 2.0 ms");
     }
 
     private static Heartbeat beat(long gatewayReadP99Us) {
@@ -83,7 +83,7 @@ class RebalanceCommandTest {
                 .containsPattern("n1 +30.0 % +\\+10.0")
                 .containsPattern("n2 +10.0 % +-10.0")
                 .doesNotContain("n3");
-        assertThat(RebalanceCommand.report(false, balance)).contains("goes on");
+        assertThat(RebalanceCommand.report(false, balance)).contains("is active");
         assertThat(RebalanceCommand.json(true, balance, new ForegroundPace(PaceLimits.of(0.1))))
                 .contains("\"paused\":true", "\"usedShares\":{\"n1\":0.3,\"n2\":0.1}");
     }

@@ -10,7 +10,9 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
 
-/** A rewind's report has a line a change, whatever the keys are. */
+/**
+ * Checks that the report has exactly one line per change, for any key.
+ */
 class RewindReportTest {
     @Test
     void aKeyCannotPretendToBeAnotherLine() {

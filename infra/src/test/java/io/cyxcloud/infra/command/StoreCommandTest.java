@@ -65,7 +65,7 @@ final class StoreCommandTest {
     @Test
     void aSoundFolderIsSound() {
         assertThat(run("store", "check", folder.toString())).as(said.toString()).isZero();
-        assertThat(said.toString()).isEqualTo(folder + " is sound" + System.lineSeparator());
+        assertThat(said.toString()).isEqualTo(folder + " is intact" + System.lineSeparator());
     }
 
     @Test
@@ -79,8 +79,8 @@ final class StoreCommandTest {
 
         assertThat(said.toString())
                 .contains(shard(1) + ": CORRUPT")
-                .contains(shard(2) + ": in the index at 0:16384, and in no segment")
-                .contains("2 things are wrong");
+                .contains(shard(2) + ": indexed at 0:16384 but not in any segment")
+                .contains("2 problems found");
     }
 
     @Test
@@ -88,7 +88,7 @@ final class StoreCommandTest {
         Files.delete(segment());
 
         assertThat(run("store", "check", folder.toString())).isEqualTo(1);
-        assertThat(said.toString()).contains("the segments do not");
+        assertThat(said.toString()).contains("is beyond the end of the segments");
     }
 
     @Test
@@ -96,11 +96,11 @@ final class StoreCommandTest {
         assertThat(run("store", "stats", folder.toString())).isZero();
         assertThat(said.toString())
                 .contains("shards         " + (COUNT - 1))
-                .contains("bytes of them  " + (COUNT - 1) * 5_000);
+                .contains("payload bytes  " + (COUNT - 1) * 5_000);
 
         Path file = folder.resolve("out");
         assertThat(run("store", "dump", folder + "", shard(7) + "", "--to", file + "")).isZero();
-        assertThat(said.toString()).contains("place    0:57344").contains("verdict  sound");
+        assertThat(said.toString()).contains("location 0:57344").contains("verdict  intact");
         assertThat(Files.readAllBytes(file)).isEqualTo(bytes(7));
 
         assertThat(run("store", "dump", folder + "", shard(3) + "")).isEqualTo(1);

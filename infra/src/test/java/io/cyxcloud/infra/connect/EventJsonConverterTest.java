@@ -25,7 +25,9 @@ import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.storage.Converter;
 import org.junit.jupiter.api.Test;
 
-/** The converter that the example names, found as Kafka Connect finds it. */
+/**
+ * Loads the converter named in the example configuration the way Kafka Connect does.
+ */
 class EventJsonConverterTest {
     private static final Path EXAMPLE = Path.of("deploy", "analytics", "placements.properties");
 

@@ -29,7 +29,9 @@ import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Objects with more versions and parts than the console shows at once. */
+/**
+ * Tests objects with more versions and parts than the console shows on one page.
+ */
 class BrowserTest {
     private static final UUID ID = new UUID(1, 1);
 

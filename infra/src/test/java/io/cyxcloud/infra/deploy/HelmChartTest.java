@@ -17,7 +17,9 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The chart, by Helm itself, without a cluster. */
+/**
+ * Renders and lints the chart with Helm, without a Kubernetes cluster.
+ */
 class HelmChartTest {
     private static final Path CHART = Path.of("deploy", "helm");
     private static final int ROLES = 6;

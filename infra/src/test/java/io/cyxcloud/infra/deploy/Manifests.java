@@ -19,9 +19,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Objects for Kubernetes, as they stand in a file. */
+/**
+ * Kubernetes objects parsed from a YAML file.
+ */
 final class Manifests {
-    /** Fails on a field that is unknown or lacking. */
+    /**
+ * Fails if a field is unknown or missing.
+ */
     private interface Check {
         void check(JsonElement manifest) throws IOException;
     }
@@ -49,7 +53,9 @@ final class Manifests {
                                 .toList());
     }
 
-    /** Holds each against the schema that Kubernetes publishes. */
+    /**
+ * Validates each object against the published Kubernetes schema.
+ */
     void validate() throws IOException {
         assertThat(manifests).isNotEmpty();
         for (JsonNode manifest : manifests) {
@@ -73,7 +79,9 @@ final class Manifests {
                 .orElseThrow(() -> new AssertionError("no " + kind + " " + name));
     }
 
-    /** Of a set's first container; what Kubernetes finds out is empty. */
+    /**
+ * Returns the environment of a StatefulSet's first container. Values that Kubernetes resolves are empty.
+ */
     Map<String, String> variables(String set) {
         Map<String, String> found = new LinkedHashMap<>();
         for (JsonNode variable :

@@ -17,12 +17,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * {@code deploy/helm/secrets} as it lies in a distribution, whose launcher starts these classes.
+ * Runs {@code deploy/helm/secrets} in a distribution layout whose launcher uses the test class path.
  */
 final class SecretsScript {
     private SecretsScript() {}
 
-    /** Returns what it prints. */
+    /**
+ * Runs the script and returns its standard output.
+ */
     static String run(Path folder, String... arguments) throws IOException, InterruptedException {
         Path script = folder.resolve("deploy/helm/secrets");
         Files.createDirectories(script.getParent());
@@ -42,10 +44,9 @@ final class SecretsScript {
     }
 
     /**
-     * Has a pod's first container lay out a Secret for the second pod of a role.
-     *
-     * @return the files, of which each must be readable by its owner only
-     */
+ * Runs the init container's script to unpack a Secret for the second pod of a role.
+ * @return the unpacked files, each checked to be readable only by its owner
+ */
     static List<String> mount(Path folder, JsonNode secret, String role) throws Exception {
         Path from = Files.createDirectories(folder.resolve("mounted"));
         Path to = Files.createDirectories(folder.resolve("etc"));
@@ -93,7 +94,7 @@ final class SecretsScript {
                         .redirectOutput(printed)
                         .redirectError(told)
                         .start();
-        assertThat(process.waitFor(60, TimeUnit.SECONDS)).as("it ended").isTrue();
+        assertThat(process.waitFor(60, TimeUnit.SECONDS)).as("the script exited").isTrue();
         assertThat(process.exitValue()).as(Files.readString(told.toPath())).isZero();
         return Files.readString(printed.toPath(), StandardCharsets.UTF_8);
     }

@@ -135,7 +135,7 @@ class DevPortsTest {
         Path file = Files.writeString(folder.resolve("data"), "x");
         assertThatThrownBy(() -> DevFolder.open(file))
                 .isInstanceOf(OperatorException.class)
-                .hasMessageContaining("a file is in its place");
+                .hasMessageContaining("exists but is not a directory");
         assertThatThrownBy(() -> DevFolder.open(file.resolve("below")))
                 .isInstanceOf(OperatorException.class)
                 .hasMessageContaining("cannot be written");

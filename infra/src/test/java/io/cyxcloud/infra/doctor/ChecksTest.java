@@ -111,6 +111,6 @@ class ChecksTest {
         assertThat(new BrokerChecks(config.kafka()).run())
                 .singleElement()
                 .satisfies(one -> assertThat(one.grade()).isEqualTo(Grade.PROBLEM))
-                .satisfies(one -> assertThat(one.finding()).contains("no answer from 127.0.0.1:1"));
+                .satisfies(one -> assertThat(one.finding()).contains("no response from 127.0.0.1:1"));
     }
 }

@@ -13,20 +13,21 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;
 
-/** {@code cyxcloud verify} of a cluster. */
+/**
+ * Runs {@code cyxcloud verify} against a test cluster.
+ */
 final class AuditCommand {
     private static final int DIFFERENT = 3;
 
     private final Path data;
 
-    /**
-     * @param data the cluster's folder
-     */
     AuditCommand(Path data) {
         this.data = data;
     }
 
-    /** What it finds, a line each: kind, chunk, shard, node. */
+    /**
+ * Runs the audit and returns one line per finding: kind, chunk, shard and node.
+ */
     List<String> differences(String... options) throws JsonProcessingException {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();

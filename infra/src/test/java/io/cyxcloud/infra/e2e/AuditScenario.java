@@ -24,11 +24,12 @@ import java.util.UUID;
 import org.awaitility.Awaitility;
 
 /**
- * Behind a node's back a shard goes, another's acknowledgement is lost and a stray one appears: the
- * audit finds exactly these, and the node brings its disks and the log together by itself.
+ * Removes one shard, drops the acknowledgement of another and adds a stray shard, all without the node's knowledge. The audit must find exactly these differences, and the node must then reconcile its disks with the log.
  */
 final class AuditScenario {
-    /** A node compares for the first time 14 s after its start, and tells 5 s later. */
+    /**
+ * With this setting, a node first reconciles 14 s after it starts and reports 5 s later.
+ */
     static final String SETTING = "node.reconcileEvery=56s";
 
     private static final String NODE = "dc2-n2";
@@ -39,15 +40,18 @@ final class AuditScenario {
     private final String bucket;
 
     /**
-     * @param bucket has one object, of one chunk
-     */
+ * Creates the scenario.
+ * @param bucket a bucket with one single-chunk object
+ */
     AuditScenario(TestCluster cluster, Path data, String bucket) {
         this.cluster = cluster;
         this.data = data;
         this.bucket = bucket;
     }
 
-    /** Waits until there is nothing to find; every byte is read. */
+    /**
+ * Waits until a deep audit finds no differences.
+ */
     void awaitSound() {
         Awaitility.await("no difference")
                 .atMost(HEALED_MAX)
@@ -61,7 +65,7 @@ final class AuditScenario {
         cluster.roles().stop("repair");
         cluster.stopNode(NODE);
         List<ShardId> there = shards();
-        assertThat(there).as("of the object and of the part").hasSize(2);
+        assertThat(there).as("one shard of the object and one of the part").hasSize(2);
         ShardId gone = there.get(0);
         ShardId unacknowledged = there.get(1);
         ShardId stray = new ShardId(new ChunkId(new StreamId(UUID.randomUUID()), 0), 3);
@@ -90,7 +94,9 @@ final class AuditScenario {
         return found;
     }
 
-    /** Changes the disk as if the node had told the log of it. */
+    /**
+ * Modifies the disk and marks the changes as already published.
+ */
     private void tamper(ShardId gone, ShardId stray) {
         byte[] bytes = {1, 2, 3};
         try (ShardEngine engine = engine()) {
@@ -107,7 +113,9 @@ final class AuditScenario {
                 cluster.roles().nodeFolder(NODE), EngineConfig.ofCapacity(4L << 30));
     }
 
-    /** As if the node had never said that it has it. */
+    /**
+ * Makes the log look as if the node had never acknowledged the shard.
+ */
     private void loseAcknowledgement(ShardId shard) {
         KafkaAccess access = KafkaAccess.of(cluster.roles().ports().bootstrapServers());
         try (EventLog log = new EventLog(access, "test", EventLog.Limits.PROMPT)) {

@@ -26,7 +26,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 
-/** The last word in the log on the health of each chunk. */
+/**
+ * Reads the latest health event of each chunk from the log.
+ */
 final class ChunkWords {
     private static final Duration WORD_MAX = Duration.ofSeconds(30);
 
@@ -36,7 +38,9 @@ final class ChunkWords {
         this.log = KafkaAccess.of("127.0.0.1:" + cluster.roles().ports().broker());
     }
 
-    /** Waits until so many chunks are complete; returns them. */
+    /**
+ * Waits until exactly {@code count} chunks are complete and returns them.
+ */
     Set<ChunkId> awaitComplete(int count) {
         Awaitility.await(count + " complete chunks")
                 .atMost(WORD_MAX)
@@ -44,14 +48,18 @@ final class ChunkWords {
         return complete();
     }
 
-    /** The chunks of a storage class. */
+    /**
+ * Returns the chunks of a storage class.
+ */
     Set<ChunkId> placed(String storageClass) {
         return placements(storageClass).stream()
                 .map(ChunkPlaced::chunk)
                 .collect(Collectors.toSet());
     }
 
-    /** Where its chunks were to go. */
+    /**
+ * Returns the placements of a storage class's chunks.
+ */
     List<ChunkPlaced> placements(String storageClass) {
         return read(Topics.PLACEMENTS).stream()
                 .filter(ChunkPlaced.class::isInstance)
@@ -60,7 +68,9 @@ final class ChunkWords {
                 .toList();
     }
 
-    /** Shards of the chunks that repairs brought back. */
+    /**
+ * Returns the shards of these chunks that repair has rebuilt or moved.
+ */
     List<ShardRelocated> relocated(Set<ChunkId> chunks) {
         return read(Topics.REPAIR_EVENTS).stream()
                 .filter(ShardRelocated.class::isInstance)
@@ -69,7 +79,9 @@ final class ChunkWords {
                 .toList();
     }
 
-    /** The shards of the chunks that repair commands were sent for. */
+    /**
+ * Returns the repair commands for these chunks.
+ */
     List<RepairScheduled> repairs(Set<ChunkId> chunks) {
         return read(Topics.REPAIR_COMMANDS).stream()
                 .map(RepairScheduled.class::cast)
@@ -77,7 +89,9 @@ final class ChunkWords {
                 .toList();
     }
 
-    /** Waits until the last word on at least one of the chunks is so. */
+    /**
+ * Waits until the latest event of at least one chunk matches the condition.
+ */
     void awaitAny(Set<ChunkId> chunks, String what, Predicate<ChunkEvent> word) {
         Awaitility.await(what)
                 .atMost(WORD_MAX)
@@ -87,7 +101,9 @@ final class ChunkWords {
                 });
     }
 
-    /** Waits until the last word on each of the chunks is so. */
+    /**
+ * Waits until the latest event of every chunk matches the condition.
+ */
     void await(Set<ChunkId> chunks, String what, Predicate<ChunkEvent> word) {
         Awaitility.await(what)
                 .atMost(WORD_MAX)
@@ -97,7 +113,9 @@ final class ChunkWords {
                 });
     }
 
-    /** All that the log says of one chunk that is not whole; empty when there is none. */
+    /**
+ * Returns the event history of one incomplete chunk, or an empty string if all are complete.
+ */
     String whyNotWhole() {
         return last().entrySet().stream()
                 .filter(said -> !(said.getValue() instanceof ChunkComplete))

@@ -7,16 +7,22 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import picocli.CommandLine;
 
-/** Runs {@code cyxcloud} as an operator does, in this process. */
+/**
+ * Runs {@code cyxcloud} commands in this process.
+ */
 final class Commands {
     private Commands() {}
 
-    /** What a command printed that did its work. */
+    /**
+ * Runs a command, asserts that it succeeds, and returns its output.
+ */
     static String said(String... arguments) {
         return said(0, arguments);
     }
 
-    /** What a command printed that ended with this exit code. */
+    /**
+ * Runs a command, asserts its exit code, and returns its output.
+ */
     static String said(int exitCode, String... arguments) {
         StringWriter said = new StringWriter();
         assertThat(run(said, arguments)).as("%s", said).isEqualTo(exitCode);

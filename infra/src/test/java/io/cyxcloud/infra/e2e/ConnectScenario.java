@@ -15,7 +15,9 @@ import java.util.Properties;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
-/** The example for Kafka Connect, in a worker of its own that has CyxCloud as a plugin. */
+/**
+ * Runs the Kafka Connect example in a separate worker process, with CyxCloud as a plugin.
+ */
 final class ConnectScenario {
     private static final Path EXAMPLES = Path.of("deploy", "analytics");
     private static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
@@ -25,10 +27,9 @@ final class ConnectScenario {
     private final Path folder;
 
     /**
-     * Of a log that has placements.
-     *
-     * @param folder a new one
-     */
+ * Creates the scenario for a log that already has placements.
+ * @param folder a new directory
+ */
     ConnectScenario(String brokers, Path folder) throws IOException {
         this.brokers = brokers;
         this.folder = Files.createDirectories(folder);
@@ -57,7 +58,7 @@ final class ConnectScenario {
         } finally {
             worker.destroyForcibly().onExit().join();
         }
-        assertThat(written).as(() -> "what " + folder + " has").exists();
+        assertThat(written).as(() -> "connector output in " + folder).exists();
         JsonNode placed = new ObjectMapper().readTree(Files.readAllLines(written).getFirst());
         assertThat(placed.required("type").asText()).isEqualTo("ChunkPlaced");
         assertThat(placed.required("nodes")).hasSize(14);
@@ -67,7 +68,9 @@ final class ConnectScenario {
         return Files.exists(file) && Files.readString(file).contains("\n");
     }
 
-    /** An example with what is another on this machine. */
+    /**
+ * Copies an example configuration, overriding the machine-specific properties.
+ */
     private Path example(String name, Map<String, String> changes) throws IOException {
         Properties properties = new Properties();
         try (var reader = Files.newBufferedReader(EXAMPLES.resolve(name))) {
@@ -82,7 +85,9 @@ final class ConnectScenario {
         return file;
     }
 
-    /** A folder above the one with the jars. */
+    /**
+ * Returns the plugin path: the parent of the directory with the jars.
+ */
     private Path plugins() throws IOException {
         Path plugins = folder.resolve("plugins");
         Path jars = Files.createDirectories(plugins.resolve("cyxcloud"));
@@ -92,7 +97,9 @@ final class ConnectScenario {
         return plugins;
     }
 
-    /** The worker itself knows nothing of CyxCloud. */
+    /**
+ * Starts the worker without any CyxCloud classes on its class path.
+ */
     private Process start(Path worker, Path sink) throws IOException {
         List<String> libraries =
                 classPath().filter(path -> !path.startsWith(PROJECT)).map(Path::toString).toList();

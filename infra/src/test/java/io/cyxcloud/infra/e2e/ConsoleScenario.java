@@ -21,7 +21,9 @@ import org.awaitility.Awaitility;
 import software.amazon.awssdk.core.async.AsyncRequestBody;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 
-/** The console of a real cluster: what is put is seen, whole, and told of as it happens. */
+/**
+ * Checks that a real cluster's console streams the events of a new object and shows it as fully redundant.
+ */
 final class ConsoleScenario {
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final int TWO_CHUNKS = 3 << 20;
@@ -49,12 +51,12 @@ final class ConsoleScenario {
                             .body()) {
                 BufferedReader lines =
                         new BufferedReader(new InputStreamReader(events, StandardCharsets.UTF_8));
-                assertThat(lines.readLine()).startsWith(":"); // it listens
+                assertThat(lines.readLine()).startsWith(":"); // The subscription is active.
                 s3.putObject(
                                 b -> b.bucket(bucket).key("console/big"),
                                 AsyncRequestBody.fromBytes(new byte[TWO_CHUNKS]))
                         .join();
-                // what was written just before may be told, too
+                // Events of slightly earlier writes may also arrive.
                 assertThat(
                                 lines.lines()
                                         .filter(line -> line.startsWith("data: "))
@@ -76,7 +78,9 @@ final class ConsoleScenario {
         }
     }
 
-    /** Of before the object was put, and of before there was anything. */
+    /**
+ * Checks the views from before the object was written and from before the cluster existed.
+ */
     private void thePastIsSeen(HttpClient client, long beforeMs)
             throws IOException, InterruptedException {
         String then = "asOf=" + beforeMs;
@@ -109,7 +113,7 @@ final class ConsoleScenario {
                                     }
                                 });
                         assertThat(nodes).hasSize(14);
-                        assertThat(chunk.get("left").asInt()).isEqualTo(14);
+                        assertThat(chunk.get("available").asInt()).isEqualTo(14);
                     }
                 });
     }

@@ -7,8 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * A number in an object, which clients raise by If-Match: none of them loses what another one did,
- * whoever dies meanwhile. Thread-safe.
+ * A counter stored in an object and incremented with If-Match. No increment may be lost, whichever process dies. Thread-safe.
  */
 final class Counter {
     private final String key;
@@ -23,10 +22,9 @@ final class Counter {
     }
 
     /**
-     * Raises it once, or does not know.
-     *
-     * @param writer does not retry by itself: it would be refused for what it did before
-     */
+ * Increments the counter once, or records that the outcome is unknown.
+ * @param writer must not retry, because a retry would conflict with its own first attempt
+ */
     void raise(Objects reader, Objects writer) {
         while (true) {
             var now = reader.text(key);
@@ -51,7 +49,7 @@ final class Counter {
 
     void check(Objects reader) {
         assertThat(Integer.parseInt(reader.text(key).asUtf8String()))
-                .as("raised %s times, and perhaps %s times more", raised, uncertain)
+                .as("incremented %s times, plus %s with unknown outcome", raised, uncertain)
                 .isBetween(raised.get(), raised.get() + uncertain.get());
     }
 }

@@ -14,24 +14,34 @@ import software.amazon.awssdk.core.async.AsyncRequestBody;
 import software.amazon.awssdk.core.async.AsyncResponseTransformer;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 
-/** Many connections that do nothing, little, or too much, and what others notice of them. */
+/**
+ * Loads a gateway with idle, slow and excess connections and measures the effect on other clients.
+ */
 final class CrowdedGateway implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CrowdedGateway.class);
     private static final int IDLE = 1_000;
     private static final int SLOW = 200;
 
-    /** More requests than a gateway has open. */
+    /**
+ * More requests than a gateway accepts concurrently.
+ */
     private static final int FLOOD = 500;
 
-    /** -Dcrowd=N for more. */
+    /**
+ * Override with -Dcrowd=N.
+ */
     private static final int ROUNDS = Integer.getInteger("crowd", 60);
 
-    /** Of a large upload: enough for it to be given the memory of a chunk. */
+    /**
+ * Enough of a large upload to make the gateway allocate a chunk buffer.
+ */
     private static final String START = "x".repeat(200_000);
 
     private static final int LARGE_BYTES = 12 << 20;
 
-    /** Of noise, on a machine that does other things. */
+    /**
+ * Allowance for noise on a busy machine.
+ */
     private static final long MEDIAN_MS_MORE = 20;
 
     private final TestCluster cluster;
@@ -54,7 +64,9 @@ final class CrowdedGateway implements AutoCloseable {
                 .join();
     }
 
-    /** Idle and slow clients leave the others alone. */
+    /**
+ * Checks that idle and slow clients do not slow down other clients.
+ */
     void idleAndSlow() throws IOException {
         long[] alone = latenciesNs();
         for (int i = 0; i < IDLE; i++) {
@@ -69,7 +81,7 @@ final class CrowdedGateway implements AutoCloseable {
                 case 0 -> slow.send("GET / HTTP/1.1\r\nX: ");
                 case 1 -> slow.send(head("small" + i, 10_000));
                 case 2 -> slow.send(head("large" + i, LARGE_BYTES) + START);
-                default -> slow.send(signer.head("GET", "/" + bucket + "/large")); // never read
+                default -> slow.send(signer.head("GET", "/" + bucket + "/large")); // The response is never read.
             }
             if (i % 4 != 3) {
                 trickling.add(slow);
@@ -83,13 +95,15 @@ final class CrowdedGateway implements AutoCloseable {
                 ms(crowded, 50),
                 ms(crowded, 99));
         assertThat(ms(crowded, 50)).as("median").isLessThan(2 * ms(alone, 50) + MEDIAN_MS_MORE);
-        // the slowest few of so few rounds are the machine's
+        // Use p95: with so few rounds, higher percentiles measure machine noise.
         assertThat(ms(crowded, 95)).as("p95").isLessThan(4 * ms(alone, 95) + 10 * MEDIAN_MS_MORE);
         close();
         vitals.awaitNobody();
     }
 
-    /** More than there is memory for is refused, and nothing of it stays. */
+    /**
+ * Checks that requests beyond the memory limit are rejected and leak nothing.
+ */
     void flood() throws IOException {
         for (int i = 0; i < FLOOD; i++) {
             open().send(head("flood" + i, LARGE_BYTES) + START);
@@ -110,7 +124,9 @@ final class CrowdedGateway implements AutoCloseable {
         roundTrip();
     }
 
-    /** Null when there is none yet, or the connection is gone. */
+    /**
+ * Returns null if no response has arrived or the connection is closed.
+ */
     private static @Nullable Answer answerAtOnce(RawConnection connection) {
         try {
             return connection.answer(false, 1);
@@ -129,7 +145,9 @@ final class CrowdedGateway implements AutoCloseable {
         return signer.head("PUT", "/" + bucket + "/" + key, "content-length: " + length);
     }
 
-    /** Of writes and reads of others, sorted; between them the slow ones send a byte each. */
+    /**
+ * Returns sorted write-plus-read latencies. The slow clients periodically send one byte each.
+ */
     private long[] latenciesNs(List<RawConnection> trickling) {
         long[] all = new long[ROUNDS];
         for (int i = 0; i < ROUNDS; i++) {
@@ -154,7 +172,7 @@ final class CrowdedGateway implements AutoCloseable {
         try {
             slow.send("x");
         } catch (IOException e) {
-            // it took too long for the gateway
+            // The gateway timed out this connection.
         }
     }
 
@@ -166,7 +184,9 @@ final class CrowdedGateway implements AutoCloseable {
         return sortedNs[sortedNs.length * percentile / 100] / 1_000_000;
     }
 
-    /** All of them go, without a farewell. */
+    /**
+ * Resets all connections.
+ */
     @Override
     public void close() throws IOException {
         for (RawConnection connection : connections) {

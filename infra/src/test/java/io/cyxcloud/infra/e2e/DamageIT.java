@@ -22,7 +22,9 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A damaged shard is never returned, is reported, and is rebuilt, of which there is a trace. */
+/**
+ * Checks that a corrupt shard is never served, is reported, and is rebuilt, and that the repair is traced.
+ */
 class DamageIT {
     /** One chunk. */
     private static final int SIZE = 1 << 20;
@@ -67,7 +69,7 @@ class DamageIT {
             assertThat(objects.get("victim")).isEqualTo(Objects.content("victim", SIZE));
 
             AuditScenario audit = new AuditScenario(cluster, data, "damage");
-            audit.awaitSound(); // finds what no read came upon, and has it reported
+            audit.awaitSound(); // The deep audit finds and reports the corruption that no read touched.
             assertThat(count(log, Topics.SHARD_EVENTS, ShardCorrupt.class))
                     .isGreaterThanOrEqualTo(4);
             audit.run(objects);

@@ -15,8 +15,7 @@ import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.utility.DockerImageName;
 
 /**
- * {@code cyxcloud dev} in a container of the image that {@code CYX_IMAGE} names, on this machine's
- * network and in a folder of its disk, where it finds the ports that were settled.
+ * Runs {@code cyxcloud dev} in a container of the image named by {@code CYX_IMAGE}. It uses the host network and a host directory that already contains the assigned ports.
  */
 final class DevContainer {
     private static final Logger LOG = LoggerFactory.getLogger(DevContainer.class);
@@ -24,13 +23,15 @@ final class DevContainer {
 
     private DevContainer() {}
 
-    /** Whether clusters are to be in containers, and there is an engine. */
+    /**
+ * Returns whether containers were requested and a container engine is available.
+ */
     static boolean isWanted() {
         if (!Boolean.getBoolean("containers")) {
             return false;
         }
         boolean possible = DockerClientFactory.instance().isDockerAvailable();
-        LOG.warn("clusters are {}", possible ? "containers" : "processes: there is no engine");
+        LOG.warn("clusters are {}", possible ? "containers" : "processes: no container engine is available");
         return possible;
     }
 

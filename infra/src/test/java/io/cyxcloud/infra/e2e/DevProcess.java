@@ -78,7 +78,9 @@ final class DevProcess implements AutoCloseable {
         }
     }
 
-    /** Waits until the broker's JVM runs. */
+    /**
+ * Waits until the broker's JVM has started.
+ */
     ProcessHandle awaitBroker() {
         return await().atMost(WAIT_MAX)
                 .until(
@@ -96,7 +98,9 @@ final class DevProcess implements AutoCloseable {
         return process.exitValue();
     }
 
-    /** True when a process has ended, even if no parent has collected its exit code yet. */
+    /**
+ * Returns whether a process has ended, even if its parent has not reaped it yet.
+ */
     static boolean hasEnded(ProcessHandle process) {
         // the main thread becomes a zombie while other threads may still hold files
         try (Stream<Path> threads = Files.list(Path.of("/proc/" + process.pid() + "/task"))) {

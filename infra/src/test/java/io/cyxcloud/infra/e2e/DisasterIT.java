@@ -26,8 +26,7 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
 /**
- * All brokers and all state are lost; the export and the nodes' shards are the cluster again, and
- * what is on the nodes' disks alone is all objects.
+ * After the loss of all brokers and state stores, the export and the nodes' shards restore the cluster, and the nodes' disks alone yield all objects.
  */
 class DisasterIT {
     private static final Logger LOG = LoggerFactory.getLogger(DisasterIT.class);
@@ -57,10 +56,10 @@ class DisasterIT {
         LOG.info("{}", report);
         assertThat(report.required("objectCount").asInt()).isEqualTo(OBJECTS);
         assertThat(report.required("lateObjectsBack").asInt())
-                .as("what was written behind the export")
+                .as("objects written after the export")
                 .isZero();
         assertThat(report.required("salvaged").required("objectCount").asInt())
-                .as("written before and behind the export; each came back from the disks alone")
+                .as("objects written before and after the export, all salvaged from the disks")
                 .isEqualTo(OBJECTS + 3);
         List<LoggedRecord> before = records(scratch.resolve("export"));
         List<LoggedRecord> after = records(scratch.resolve("export-after"));
@@ -68,7 +67,7 @@ class DisasterIT {
         nothingIsToldTwice(after);
         theClusterMapWentOn(after);
         assertThat(Commands.said("log", "verify", "--from", scratch.resolve("export").toString()))
-                .contains("sound", "whole as of");
+                .contains("intact", "complete as of");
     }
 
     private static void commandsAreWhereTheyWere(

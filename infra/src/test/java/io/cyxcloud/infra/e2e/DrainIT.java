@@ -13,7 +13,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
-/** A node is drained by the operator's command, powered off, and nothing is missed. */
+/**
+ * Drains a node with the CLI, powers it off, and checks that no redundancy is lost.
+ */
 class DrainIT {
     private static final int ONE_CHUNK = 1 << 20;
     private static final int THREE_CHUNKS = 9_000_001;
@@ -42,7 +44,7 @@ class DrainIT {
             ChunkWords words = new ChunkWords(cluster);
             Set<ChunkId> chunks = words.placed("GEO");
             chunks.addAll(words.placed("COMPACT"));
-            words.await(chunks, "whole", ChunkComplete.class::isInstance);
+            words.await(chunks, "fully redundant", ChunkComplete.class::isInstance);
 
             assertThat(operator.node("drain", "dc1-n1")).isEqualTo(1);
             assertThat(operator.said()).contains("STANDARD needs 14 nodes", "Add a node");
@@ -59,11 +61,11 @@ class DrainIT {
             region.isKept(words);
 
             assertThat(operator.node("remove", "dc1-n1")).isEqualTo(1);
-            assertThat(operator.said()).contains("still runs");
+            assertThat(operator.said()).contains("is still running");
             cluster.stopNode("dc1-n1");
             written.forEach((key, size) ->
                     assertThat(objects.get(key)).as(key).isEqualTo(Objects.content(key, size)));
-            words.await(chunks, "whole as before", ChunkComplete.class::isInstance);
+            words.await(chunks, "still fully redundant", ChunkComplete.class::isInstance);
             cluster.awaitHealthy(13);
             assertThat(operator.node("list")).isEqualTo(0);
             assertThat(operator.said()).containsPattern("dc1-n1 +offline");

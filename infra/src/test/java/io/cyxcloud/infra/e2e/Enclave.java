@@ -17,16 +17,16 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A network namespace as behind a home's router: processes in it connect to whatever listens on
- * this machine's 127.0.0.1, and nobody connects to them. Needs root.
- *
- * <p>The way out is a pair of interfaces with addresses of the link alone. Nothing else of the
- * machine changes, and all of it goes with the namespace.
+ * A network namespace that simulates NAT: its processes can connect to this machine's 127.0.0.1, but all inbound connections are dropped. Requires root.
+ * 
+ * <p>Traffic leaves through a veth pair with link-local addresses. Nothing else on the machine changes, and deleting the namespace removes everything.
  */
 final class Enclave implements AutoCloseable {
     private static final Linker LINKER = Linker.nativeLinker();
 
-    /** Of a name and the first three bytes of addresses. */
+    /**
+ * Setup script. Its arguments are a name and the first three octets of the subnet.
+ */
     private static final String SETUP =
             """
             ip netns add $1
@@ -59,7 +59,10 @@ final class Enclave implements AutoCloseable {
         }
     }
 
-    /** Throws IOException, with what the system said, when this machine does not let us. */
+    /**
+ * Creates the namespace.
+ * @throws IOException with the script's output if the system does not allow it
+ */
     static Enclave make() throws IOException {
         int number = (int) (ProcessHandle.current().pid() % 60_000);
         String name = "cyx" + number;
@@ -74,12 +77,16 @@ final class Enclave implements AutoCloseable {
         }
     }
 
-    /** The address at which nobody gets through to its processes. */
+    /**
+ * Returns the namespace's address, which accepts no inbound connections.
+ */
     String address() {
         return subnet + ".2";
     }
 
-    /** Does something in a thread that is inside: processes that it starts are, too. */
+    /**
+ * Runs a task on a thread inside the namespace. Processes that it starts inherit the namespace.
+ */
     <T> T within(Callable<T> call) throws Exception {
         FutureTask<T> task =
                 new FutureTask<>(() -> {
@@ -123,7 +130,9 @@ final class Enclave implements AutoCloseable {
         }
     }
 
-    /** Its processes must have ended. */
+    /**
+ * Deletes the namespace. Its processes must have exited.
+ */
     @Override
     public void close() throws IOException {
         run("ip netns del $1", name);

@@ -21,12 +21,16 @@ import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
 import software.amazon.awssdk.services.s3.model.ServerSideEncryptionRule;
 
-/** Objects under keys of clients and under named keys, as an SDK asks for them. */
+/**
+ * Tests SSE-C and SSE-KMS through the AWS SDK.
+ */
 final class EncryptionScenario {
     private static final String CIPHER = "AES256";
     private static final int PART_BYTES = 5 << 20;
 
-    /** A key of a client's, as the SDK takes it. */
+    /**
+ * An SSE-C key in the form that the SDK takes.
+ */
     private record Key(String base64, String md5) {
         static Key of(int fill) throws Exception {
             byte[] key = new byte[32];
@@ -60,7 +64,7 @@ final class EncryptionScenario {
     void clientKeys() throws Exception {
         Key one = Key.of(1);
         Key two = Key.of(2);
-        for (int size : new int[] {0, 1_000, 3_000_001}) { // the log's, and the nodes'
+        for (int size : new int[] {0, 1_000, 3_000_001}) { // Inline and sharded objects.
             String key = "client/" + size;
             byte[] content = Objects.content(key, size);
             put(key, content, one::of);
@@ -129,7 +133,9 @@ final class EncryptionScenario {
         return CompletedPart.builder().partNumber(number).eTag(etag).build();
     }
 
-    /** Keys are made, rotated and disabled while the gateway runs. */
+    /**
+ * Creates, rotates and disables keys while the gateway is running.
+ */
     void namedKeys() {
         Consumer<PutObjectRequest.Builder> byTenant =
                 b -> b.serverSideEncryption(ServerSideEncryption.AWS_KMS).ssekmsKeyId("tenant");

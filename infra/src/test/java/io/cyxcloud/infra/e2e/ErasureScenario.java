@@ -14,7 +14,9 @@ import software.amazon.awssdk.services.s3.S3AsyncClient;
 import software.amazon.awssdk.services.s3.model.BucketVersioningStatus;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 
-/** An object is erased on request: it is gone now, from the past, and from the disks. */
+/**
+ * Checks that an erased object disappears from current reads, from history and from the disks.
+ */
 final class ErasureScenario {
     private static final String BUCKET = "erasure";
     private static final Duration DELETED_MAX = Duration.ofSeconds(60);
@@ -50,7 +52,7 @@ final class ErasureScenario {
             assertThatThrownBy(() -> get(key, then))
                     .hasCauseInstanceOf(NoSuchKeyException.class)
                     .hasMessageContaining("was erased at");
-            Awaitility.await("the log tells what was decided")
+            Awaitility.await("the erasure appears in the history")
                     .atMost(TOLD_MAX)
                     .until(() -> asked(0, "history", key).contains("erased by privacy desk"));
         }
@@ -83,7 +85,9 @@ final class ErasureScenario {
                 .join();
     }
 
-    /** As it is, or as it was. */
+    /**
+ * Reads an object, as of a past time if one is given.
+ */
     private byte[] get(String key, @Nullable Instant asOf) {
         return s3.getObject(
                         b -> {

@@ -22,7 +22,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The log of a cluster in use is exported to a bucket, step by step. */
+/**
+ * Incrementally exports the log of a live cluster to a bucket.
+ */
 final class ExportScenario {
     private static final String BUCKET = "log-copy";
 
@@ -32,8 +34,9 @@ final class ExportScenario {
     private final Path folder;
 
     /**
-     * @param folder has the cluster's folder, {@code data}
-     */
+ * Creates the scenario.
+ * @param folder the parent of the cluster's {@code data} directory
+ */
     ExportScenario(TestCluster cluster, Path folder) {
         this.cluster = cluster;
         this.folder = folder;
@@ -51,7 +54,7 @@ final class ExportScenario {
             bucket.create();
             Archive archive = new ArchiveBucket(bucket, "a b/");
             List<Cut> steps = new ArrayList<>();
-            for (int run = 0; run < 2; run++) { // each as a process of its own would
+            for (int run = 0; run < 2; run++) { // A new exporter for each run, as separate processes would have.
                 try (LogExport export =
                         new LogExport(BrokerLink.access(kafka), archive, steps::add)) {
                     assertThat(export.run()).contains(steps.getLast());
@@ -64,12 +67,14 @@ final class ExportScenario {
             assertThat(archive.create(Cut.manifest(1), new byte[1])).isFalse();
             assertThatThrownBy(() -> new LogImport(kafka, archive, _ -> {}).run())
                     .hasMessageContaining("has the state of another log")
-                    .hasMessageContaining("imported into new brokers only");
+                    .hasMessageContaining("can only be imported into new brokers");
             anExportFollows(bucket);
         }
     }
 
-    /** Until it is interrupted, as by Ctrl-C. */
+    /**
+ * Runs {@code log export --follow} until it is interrupted, as by Ctrl-C.
+ */
     private void anExportFollows(S3Bucket bucket) throws IOException, InterruptedException {
         StringWriter said = new StringWriter();
         String[] follow = {

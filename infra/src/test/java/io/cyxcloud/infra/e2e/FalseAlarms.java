@@ -16,7 +16,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 
-/** Pauses that say nothing against a node, on a cluster of processes: no node may be suspected. */
+/**
+ * Checks that harmless process pauses do not cause any node to be suspected.
+ */
 final class FalseAlarms {
     private static final int NODE_SECONDS = 3;
     private static final Duration HEARD_MAX = Duration.ofSeconds(60);
@@ -30,12 +32,16 @@ final class FalseAlarms {
         this.faults = faults;
     }
 
-    /** A node stands still for three seconds. */
+    /**
+ * Pauses a node for three seconds.
+ */
     void pauseANode(String node) throws Exception {
         assertRaisesNone(node, NODE_SECONDS);
     }
 
-    /** The log is away, and what nodes say comes late or never. */
+    /**
+ * Pauses the broker, so that heartbeats are delayed or lost.
+ */
     void pauseTheBroker(int seconds) throws Exception {
         assertRaisesNone("broker", seconds);
     }
@@ -54,7 +60,9 @@ final class FalseAlarms {
                 .noneMatch(event -> event instanceof NodeSuspected || event instanceof NodeFailed);
     }
 
-    /** Whether each node was heard some seconds later. */
+    /**
+ * Returns whether every node has sent a heartbeat a few seconds after the given time.
+ */
     private boolean isHeard(long sinceMs) {
         List<String> heard = new ArrayList<>();
         EventTail<Heartbeat> tail =

@@ -19,24 +19,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rounds of faults of several kinds at once, on at most four nodes, as many as a chunk can miss.
- * What was acknowledged can be read in the middle of each; after it the cluster gets by itself to
- * where the audit, which reads every byte, finds no difference to what the log says, and {@code
- * cyxcloud status} says so, too. One node in each round has joined later and runs in a process of
- * its own.
- *
- * <p>{@code -Dseconds=1800} for longer, {@code -Dseed=N} for the same rounds again.
+ * Injects rounds of mixed faults into at most four nodes, the number that a chunk can lose. Acknowledged objects must stay readable during each round. Afterwards the cluster must recover on its own until a deep audit finds no differences and {@code cyxcloud status} reports healthy. One victim in each round joined later and runs in its own process.
+ * 
+ * <p>Use {@code -Dseconds=1800} for a longer run and {@code -Dseed=N} to repeat the same rounds.
  */
 class FaultRoundsIT {
     private static final Logger LOG = LoggerFactory.getLogger(FaultRoundsIT.class);
 
-    /** Less than a round takes, so that there is one. */
+    /**
+ * The default is shorter than one round, so exactly one round runs.
+ */
     private static final long SECONDS = Long.getLong("seconds", 15);
 
     private static final int VICTIMS_MAX = 4;
     private static final List<NodeFaults.Kind> KINDS = List.of(NodeFaults.Kind.values());
 
-    /** A drain to its end takes most of a minute. */
+    /**
+ * A complete drain takes most of a minute.
+ */
     private static final boolean PATIENT = SECONDS >= 120;
 
     private static final List<JoinedFaults.Kind> JOINED_KINDS =
@@ -45,7 +45,9 @@ class FaultRoundsIT {
                     .toList();
     private static final int JOINED = PATIENT ? 2 : 1;
 
-    /** With as many away STANDARD can be written. */
+    /**
+ * Number of unavailable nodes with which STANDARD is still writable.
+ */
     private static final int WRITABLE_MAX = 3;
 
     private static final String REPAIR = "repair";
@@ -68,7 +70,7 @@ class FaultRoundsIT {
                                 data,
                                 "node.reconcileEvery=10s",
                                 "repair.grace=5s",
-                                // a shard that nobody took is missed after as long
+                                // An unacknowledged shard counts as missing after this time.
                                 "placement.horizon=8s");
                 Objects objects = new Objects(cluster, "rounds");
                 JoinedFaults joined = new JoinedFaults(cluster, data, random)) {
@@ -134,7 +136,7 @@ class FaultRoundsIT {
 
     private static void assertIsWhole(JsonNode status) {
         assertThat(status.get("state").asText()).as(status.toString()).isEqualTo("healthy");
-        assertThat(status.get("redundancy").get("whole").asInt())
+        assertThat(status.get("redundancy").get("fullyRedundant").asInt())
                 .as(status.toString())
                 .isEqualTo(status.get("redundancy").get("chunks").asInt());
     }

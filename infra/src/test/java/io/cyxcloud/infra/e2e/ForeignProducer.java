@@ -32,7 +32,9 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** Writes records to a cluster's topics as another application would. For one thread. */
+/**
+ * Writes records to a cluster's topics as another application would. Not thread-safe.
+ */
 final class ForeignProducer implements AutoCloseable {
     private static final byte[] KEY = {7};
 

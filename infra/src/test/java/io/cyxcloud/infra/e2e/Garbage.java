@@ -27,7 +27,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** What nodes say they hold, beside what objects need, as the log has it. */
+/**
+ * Compares the shards that nodes have acknowledged with the streams that objects reference, using the log.
+ */
 final class Garbage {
     private final KafkaAccess log;
     private final Map<NodeId, Set<ShardId>> held = new HashMap<>();
@@ -39,7 +41,9 @@ final class Garbage {
         this.log = log;
     }
 
-    /** Whether the nodes hold nothing that no object needs. */
+    /**
+ * Returns whether the nodes store only shards that an object references.
+ */
     boolean isCollected() {
         read();
         Set<StreamId> live = live();
@@ -48,7 +52,9 @@ final class Garbage {
                 .allMatch(shard -> live.contains(shard.chunk().stream()));
     }
 
-    /** Whether a node holds a shard of a stream that was never committed. */
+    /**
+ * Returns whether a node stores a shard of a stream that was never committed.
+ */
     boolean holdsOrphan() {
         read();
         return held.values().stream()
@@ -60,7 +66,9 @@ final class Garbage {
         assertThat(deleted).isNotEmpty().doesNotContainAnyElementsOf(live());
     }
 
-    /** The shards of each node. */
+    /**
+ * Returns the shards that each node stores.
+ */
     Map<NodeId, Set<ShardId>> kept() {
         return held;
     }

@@ -19,9 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Objects are overwritten and deleted, an upload is aborted, and a gateway goes in the middle of
- * writes. With a short horizon and lease, the nodes hold after a while what objects need and
- * nothing else, as the log says and as their own indexes say.
+ * Overwrites and deletes objects, aborts an upload, and stops a gateway during a write. With a short history window and lease, the nodes must end up with exactly the referenced shards, according to both the log and their own indexes.
  */
 class GarbageIT {
     private static final int SIZE = 300_000;
@@ -35,18 +33,18 @@ class GarbageIT {
                         TestCluster.start(
                                 folder.resolve("data"),
                                 "ingest.lease=8s",
-                                "placement.unplacedKept=10s",
+                                "placement.unplacedRetention=10s",
                                 "placement.horizon=2s");
                 Objects objects = new Objects(cluster, "garbage", 4)) {
             objects.createBucket();
             cluster.awaitHealthy(14);
-            // reads miss shards that went with the gateway: rebuilt, they would come after the look
+            // Reads would report the shards lost with the gateway, and repair would rebuild them after the check.
             cluster.roles().stop("repair");
             for (int i = 0; i < 9; i++) {
                 objects.put("o" + i, SIZE + i);
             }
             objects.put("o0", SIZE);
-            objects.put("o1", 100); // inline now
+            objects.put("o1", 100); // Overwritten by an inline object.
             objects.delete("o2");
             objects.delete("o3");
             objects.abortedUpload("u", SIZE);

@@ -10,28 +10,38 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.awaitility.Awaitility;
 
-/** What the gateway of a development cluster tells of itself in its metrics. */
+/**
+ * Reads the metrics of a development cluster's gateway.
+ */
 final class GatewayVitals {
     private static final String FREE = "cyxcloud_s3_memory_free_bytes";
 
-    /** What SDKs of other tests in the process keep open at most. */
+    /**
+ * Upper bound on the connections that other tests' SDK clients keep open.
+ */
     private static final int OTHERS_CONNECTIONS_MAX = 150;
 
     private final String address;
     private final double freeBytes;
 
-    /** While nobody uses the gateway. */
+    /**
+ * Records the baseline. The gateway must be idle.
+ */
     GatewayVitals(Path folder) throws IOException {
         this.address = "http://" + MetricsScenario.address(folder) + "/metrics";
         this.freeBytes = value(FREE);
     }
 
-    /** Requests answered with InternalError so far, whether or not a client saw it. */
+    /**
+ * Returns the number of InternalError responses so far, whether or not a client saw them.
+ */
     double faults() throws IOException {
         return value("cyxcloud_s3_errors_total{code=\"InternalError\"}");
     }
 
-    /** Until nothing is handled, and connections and the memory for chunks are given back. */
+    /**
+ * Waits until no request is in flight and all connections and chunk buffers are released.
+ */
     void awaitNobody() {
         Awaitility.await()
                 .atMost(Duration.ofSeconds(60))

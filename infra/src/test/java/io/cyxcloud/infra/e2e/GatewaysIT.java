@@ -25,8 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * Two gateways, one beside the metadata and one that asks over the network, are one store. Their
- * data path runs over QUIC.
+ * Checks that two gateways behave as one store. One shares a process with metadata and the other queries it over the network. Their data path uses QUIC.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class GatewaysIT {
@@ -54,7 +53,7 @@ class GatewaysIT {
     }
 
     @Test
-    @Order(1) // all connections are over QUIC until there is a node behind a relay
+    @Order(1) // Runs first: all connections use QUIC until a node joins through a relay.
     void whatOneGatewayAnsweredTheOtherShows() throws Exception {
         int port = freePort();
         try (AutoCloseable second = secondGateway(cluster, port);
@@ -87,13 +86,13 @@ class GatewaysIT {
     }
 
     /**
-     * Without root or tools it is skipped, and the report says so; {@code RelayTest} needs none.
-     */
+ * Skipped without root or the network tools. {@code RelayTest} needs neither.
+ */
     @Test
     @Order(2)
     void aNodeThatNobodyCanConnectToJoinsByARelay() throws Exception {
         assumeThat(System.getProperty("user.name"))
-                .as("only root makes network namespaces")
+                .as("creating a network namespace requires root")
                 .isEqualTo("root");
         assumeThat(Enclave.hasItsTools()).as("needs the packages iproute2 and iptables").isTrue();
         try (Enclave enclave = Enclave.make();
@@ -105,7 +104,9 @@ class GatewaysIT {
         }
     }
 
-    /** If-None-Match through both gateways at once: exactly one creator wins. */
+    /**
+ * Sends concurrent If-None-Match writes through both gateways. Exactly one must succeed.
+ */
     private static void oneOfManyCreators(Objects here, Objects there) {
         for (int round = 0; round < CREATED; round++) {
             String key = "created/" + round;
@@ -118,7 +119,9 @@ class GatewaysIT {
         }
     }
 
-    /** If-Match through both gateways at once. */
+    /**
+ * Sends concurrent If-Match writes through both gateways.
+ */
     private static void noIncrementIsLost(Objects here, Objects there) throws Exception {
         Counter counter = new Counter(here, "counter", "STANDARD");
         try (ExecutorService clients = Executors.newFixedThreadPool(COUNTERS)) {

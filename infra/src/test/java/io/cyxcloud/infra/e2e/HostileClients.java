@@ -21,8 +21,7 @@ import software.amazon.awssdk.core.async.AsyncRequestBody;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 
 /**
- * Clients that keep to no rule: whatever they send, a gateway answers it or ends the connection,
- * finds no fault in itself, and has everything back when they are gone.
+ * Fuzzes a gateway. For any input, the gateway must respond or close the connection, report no internal error, and release all resources afterwards.
  */
 final class HostileClients {
     private static final String BUCKET = "fuzz";
@@ -30,13 +29,19 @@ final class HostileClients {
     private static final int UPLOADS = 200;
     private static final int FINDINGS_MAX = 20;
 
-    /** A whole request is answered, and an ended connection closed, within this time. */
+    /**
+ * Time limit for responding to a complete request or closing a half-closed connection.
+ */
     private static final int ANSWER_MS_MAX = 30_000;
 
-    /** Whether a damaged request is one at all shows soon. */
+    /**
+ * How long to wait for a response to a request that may be incomplete.
+ */
     private static final int DOUBT_MS = 100;
 
-    /** Of heap and of direct memory, for whatever a cluster in this process does besides. */
+    /**
+ * Allowed growth of heap and of direct memory, to cover the in-process cluster's other activity.
+ */
     private static final long GROWTH_BYTES_MAX = 48L << 20;
 
     private final TestCluster cluster;
@@ -50,7 +55,9 @@ final class HostileClients {
         this.s3 = s3;
     }
 
-    /** Sends requests drawn from seeds; the first ones warm up what stays. */
+    /**
+ * Sends seeded random requests, after a warm-up that fills long-lived caches and pools.
+ */
     void fuzz(int count, long seed) throws Exception {
         s3.createBucket(b -> b.bucket(BUCKET)).join();
         s3.putObject(b -> b.bucket(BUCKET).key("small"), AsyncRequestBody.fromString("small"))
@@ -68,11 +75,11 @@ final class HostileClients {
         sendAll(fuzzer, seed + warmUp, count);
         assertThat(findings).isEmpty();
         assertThat(vitals.faults())
-                .as("faults that the gateway found in itself")
+                .as("internal errors of the gateway")
                 .isEqualTo(faultsBefore);
-        assertThat(usedHeap() - heapBefore).as("heap that is left").isLessThan(GROWTH_BYTES_MAX);
+        assertThat(usedHeap() - heapBefore).as("heap growth").isLessThan(GROWTH_BYTES_MAX);
         assertThat(PlatformDependent.usedDirectMemory() - directBefore)
-                .as("direct memory that is left")
+                .as("direct memory growth")
                 .isLessThan(GROWTH_BYTES_MAX);
     }
 
@@ -107,7 +114,9 @@ final class HostileClients {
         vitals.awaitNobody();
     }
 
-    /** One client, until all are sent or enough was found. */
+    /**
+ * Runs one client until all requests are sent or the findings limit is reached.
+ */
     private void send(RequestFuzzer fuzzer, AtomicLong next, long end) throws IOException {
         RawConnection connection = null;
         for (long seed = next.getAndIncrement();
@@ -144,7 +153,7 @@ final class HostileClients {
             }
             connection.send(drawn.bytes());
         } catch (IOException e) {
-            return false; // what was refused before its end
+            return false; // The gateway rejected the request before it was fully sent.
         }
         if (way < 10) {
             connection.endOutput();
@@ -163,10 +172,10 @@ final class HostileClients {
             if (drawn.whole() || !open) {
                 throw e;
             }
-            connection.endOutput(); // more was expected
+            connection.endOutput(); // The gateway is waiting for more input.
             connection.awaitEnd(ANSWER_MS_MAX);
         } catch (java.net.SocketException e) {
-            return null; // reset, as what was sent was not read to its end
+            return null; // The gateway reset the connection because it did not read the whole request.
         }
         if (answer != null && answer.status() >= 500 && answer.status() != 501) {
             throw new AssertionError(answer.head() + answer.body());

@@ -19,7 +19,9 @@ import software.amazon.awssdk.services.s3.model.InventoryIncludedObjectVersions;
 import software.amazon.awssdk.services.s3.model.InventoryOptionalField;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
-/** A bucket wants an inventory, and has the first one in a moment. */
+/**
+ * Configures S3 Inventory for a bucket and checks that the first report is delivered promptly.
+ */
 final class InventoryScenario {
     private static final String STOCK = "stock";
     private static final String LISTS = "lists";

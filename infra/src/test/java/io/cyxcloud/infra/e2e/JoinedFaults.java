@@ -11,31 +11,44 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Nodes that join while a cluster runs, and what happens to them: what needs a process, a network
- * or an operator. For one thread.
+ * Adds nodes to a running cluster and injects the faults that need a separate process, a network or an operator. Not thread-safe.
  */
 final class JoinedFaults implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(JoinedFaults.class);
 
-    /** Of a node that fills up: a few shards. */
+    /**
+ * Free capacity of a nearly full node: enough for a few shards.
+ */
     private static final long ROOM_BYTES = 3L << 20;
 
     enum Kind {
         /** {@code kill -9}. */
         KILLED,
-        /** Its process stands still, and does not know. */
+        /**
+ * The process is frozen with SIGSTOP.
+ */
         PAUSED,
-        /** Its heartbeats are heard, and nobody reaches it. */
+        /**
+ * The node sends heartbeats but is unreachable.
+ */
         CUT_OFF,
-        /** Its disk fills up. */
+        /**
+ * The node's disk fills up.
+ */
         FULL,
-        /** An operator drains it, and thinks better of it. */
+        /**
+ * An operator starts a drain and then cancels it.
+ */
         DRAINING,
-        /** Drained, powered off, removed; and another one joins. */
+        /**
+ * The node is drained, powered off and removed, and a new node joins.
+ */
         RENEWED
     }
 
-    /** Ends what was done to a node. */
+    /**
+ * Ends an injected fault.
+ */
     interface End {
         void run() throws Exception;
     }
@@ -54,12 +67,16 @@ final class JoinedFaults implements AutoCloseable {
         this.operator = new Operator(cluster);
     }
 
-    /** How many there are. */
+    /**
+ * Returns the number of joined nodes.
+ */
     int count() {
         return nodes.size();
     }
 
-    /** One more joins, in some datacenter. */
+    /**
+ * Adds a node, cycling through the datacenters.
+ */
     void add() throws Exception {
         int number = names++;
         String datacenter = "dc" + (1 + number % 4);
@@ -69,7 +86,9 @@ final class JoinedFaults implements AutoCloseable {
         node.start();
     }
 
-    /** Strikes any of them. */
+    /**
+ * Injects a fault into a random joined node.
+ */
     End strike(Kind kind) throws Exception {
         JoinedNode node = nodes.get(random.nextInt(nodes.size()));
         LOG.info("{}: {}", node.id(), kind);
@@ -108,7 +127,9 @@ final class JoinedFaults implements AutoCloseable {
         };
     }
 
-    /** Once the cluster knows that it is silent. */
+    /**
+ * Removes a node, retrying until the cluster has noticed that it is down.
+ */
     private void remove(JoinedNode node) {
         Awaitility.await("removal of " + node.id())
                 .atMost(Duration.ofSeconds(20))

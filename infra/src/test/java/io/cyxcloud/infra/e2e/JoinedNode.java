@@ -19,8 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A storage node that joins a running cluster, in a process of its own. All others reach it through
- * a {@link Relay}: what it calls localhost is another address there. For one thread.
+ * A storage node in its own process that joins a running cluster. Others reach it through a {@link Relay}, because its localhost resolves to a different address. Not thread-safe.
  */
 final class JoinedNode implements AutoCloseable {
     private static final long CAPACITY_BYTES = 4L << 30;
@@ -34,10 +33,9 @@ final class JoinedNode implements AutoCloseable {
     private @Nullable ChildProcess process;
 
     /**
-     * Prepares one; it does not run yet.
-     *
-     * @param data the cluster's folder
-     */
+ * Prepares the node without starting it.
+ * @param data the cluster's data directory
+ */
     JoinedNode(TestCluster cluster, Path data, String datacenter, String id) throws IOException {
         this.id = id;
         this.folder = data.resolve("joined").resolve(id);
@@ -79,18 +77,24 @@ final class JoinedNode implements AutoCloseable {
         start(CAPACITY_BYTES);
     }
 
-    /** Starts it where there is room for so much more than it holds. */
+    /**
+ * Starts the node with only the given amount of free capacity.
+ */
     void startAlmostFull(long roomBytes) throws IOException {
         start(usedBytes() + roomBytes);
     }
 
-    /** As {@code kill -9}. */
+    /**
+ * Kills the node with SIGKILL.
+ */
     void kill() {
         process().kill();
         process = null;
     }
 
-    /** Its folder of shards. */
+    /**
+ * Returns the node's data directory.
+ */
     Path shards() {
         return folder.resolve("shards");
     }
@@ -126,7 +130,7 @@ final class JoinedNode implements AutoCloseable {
 
     private ChildProcess process() {
         if (process == null) {
-            throw new IllegalStateException(id + " does not run");
+            throw new IllegalStateException(id + " is not running");
         }
         return process;
     }

@@ -23,12 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Each role in a process of its own; each is killed with SIGKILL while clients write. What was
- * answered with 200 is there afterwards, byte for byte, and nothing half-written is listed. Then
- * nodes die for good: see {@link LostNodes}.
- *
- * <p>Seven nodes and class COMPACT, because each process costs seconds of CPU; {@code -Dnodes=18}
- * for class STANDARD, and with {@code -Dprocesses=false} nodes are stopped and nothing is killed.
+ * Runs each role in its own process and kills each with SIGKILL while clients write. Every write acknowledged with 200 must survive byte for byte, and no partial object may be listed. Nodes then fail permanently; see {@link LostNodes}.
+ * 
+ * <p>The default is seven nodes and class COMPACT, because each process costs seconds of CPU. Use {@code -Dnodes=18} for class STANDARD. With {@code -Dprocesses=false}, nodes are stopped and nothing is killed.
  */
 class KillIT {
     private static final int NODES = Integer.getInteger("nodes", 7);
@@ -44,7 +41,9 @@ class KillIT {
     private static final int WRITERS = 4;
     private static final int COUNTERS = 2;
 
-    /** The SDK waits longer before each. */
+    /**
+ * The SDK backs off longer before each attempt.
+ */
     private static final int ATTEMPTS_MAX = 4;
 
     private static final int WRITES_BETWEEN_KILLS = 12;
@@ -69,8 +68,7 @@ class KillIT {
                                 "dev.javaFlags=" + String.join(",", ShortLives.FLAGS),
                                 "dev.restart=false",
                                 "dev.nodes=" + NODES,
-                                // A kill may cut a push. What is not committed then goes after
-                                // the lease; what is, misses its shard after the horizon.
+                                // A kill may interrupt a shard push. Uncommitted data is deleted after the lease; a committed chunk reports the missing shard after the history window.
                                 "ingest.lease=60s",
                                 "placement.horizon=10s",
                                 "repair.grace=" + LostNodes.GRACE_MS + "ms");
@@ -105,7 +103,7 @@ class KillIT {
             }
             cluster.awaitHealthy(NODES);
             System.out.println(
-                    acknowledged.size() + " writes acknowledged, " + cut + " refused or cut");
+                    acknowledged.size() + " writes acknowledged, " + cut + " rejected or interrupted");
             counter.check(objects);
             objects.delete(COUNTER);
             check(objects);
@@ -132,8 +130,8 @@ class KillIT {
     }
 
     private void check(Objects objects) {
-        List<String> listed = // a partition may be back later than those that were written to
-                Awaitility.await("all partitions answer")
+        List<String> listed = // Some partitions may recover later than those that were written to.
+                Awaitility.await("all partitions respond")
                         .atMost(RECOVERY_MAX)
                         .ignoreExceptions()
                         .until(objects::keys, keys -> !keys.isEmpty());
@@ -148,12 +146,14 @@ class KillIT {
 
     private void awaitMoreWrites() {
         int before = acknowledged.size();
-        Awaitility.await("writes go on")
+        Awaitility.await("writes continue")
                 .atMost(RECOVERY_MAX)
                 .until(() -> acknowledged.size() >= before + WRITES_BETWEEN_KILLS);
     }
 
-    /** Clients that try again at once take the cores from the process that they wait for. */
+    /**
+ * Waits for the gateway, because immediate retries would take CPU from the restarting process.
+ */
     private void noteCut(Objects client) {
         cut.incrementAndGet();
         Awaitility.await("a gateway").atMost(RECOVERY_MAX).until(client::isListenedTo);
@@ -179,7 +179,7 @@ class KillIT {
                 objects.put(key, size, CLASS.name());
                 acknowledged.put(key, size);
             } catch (CompletionException refusedOrCut) {
-                noteCut(objects); // it may be there all the same, and then it must be whole
+                noteCut(objects); // The write may still have succeeded, in which case it must be complete.
             }
         }
     }

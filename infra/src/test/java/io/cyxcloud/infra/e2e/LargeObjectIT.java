@@ -26,9 +26,7 @@ import software.amazon.awssdk.core.async.AsyncResponseTransformer;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 
 /**
- * An object with more bytes than an int counts goes through a gateway whose process has less than
- * 512 MiB of heap and less than 512 MiB of direct memory, and comes back. With {@code -Plong} it
- * has 5 GiB, the largest PUT there is.
+ * Writes and reads an object larger than 2 GiB through a gateway with less than 512 MiB each of heap and direct memory. With {@code -Plong} the object has 5 GiB, the maximum size of a PUT.
  */
 class LargeObjectIT {
     private static final Duration START_MAX = Duration.ofMinutes(2);
@@ -49,7 +47,7 @@ class LargeObjectIT {
                             b ->
                                     b.bucket("large")
                                             .key("object")
-                                            .storageClass("COMPACT") // 6 shards a chunk, not 14
+                                            .storageClass("COMPACT") // 6 shards per chunk instead of 14.
                                             .contentLength(SIZE),
                             AsyncRequestBody.fromInputStream(sent, SIZE, reader))
                     .join();
@@ -69,11 +67,13 @@ class LargeObjectIT {
             }
             assertThat(length).isEqualTo(SIZE);
             assertThat(received.getChecksum().getValue()).isEqualTo(sent.getChecksum().getValue());
-            assertThat(gateway.isAlive()).as("the gateway ends when its memory does").isTrue();
+            assertThat(gateway.isAlive()).as("the gateway exits if it runs out of memory").isTrue();
         }
     }
 
-    /** A gateway with the memory that it always has, in a process of its own. */
+    /**
+ * Starts a gateway in its own process with the standard memory limits.
+ */
     private static ChildProcess gateway(TestCluster cluster, int port, Path folder)
             throws IOException {
         Path config = folder.resolve("gateway.yaml");
@@ -100,7 +100,9 @@ class LargeObjectIT {
         }
     }
 
-    /** Bytes that differ from block to block, at no cost to speak of. */
+    /**
+ * A cheap stream of bytes that differ from block to block.
+ */
     private static final class Pattern extends InputStream {
         private final byte[] bytes = new byte[1 << 16];
         private final ByteBuffer block = ByteBuffer.wrap(bytes);

@@ -14,11 +14,15 @@ import software.amazon.awssdk.services.s3.model.ExpirationStatus;
 import software.amazon.awssdk.services.s3.model.LifecycleRule;
 import software.amazon.awssdk.services.s3.model.ObjectVersion;
 
-/** What a bucket's lifecycle does, in a cluster whose lifecycles have days of a second. */
+/**
+ * Tests bucket lifecycle rules in a cluster whose lifecycle day lasts one second.
+ */
 record LifecycleScenario(S3AsyncClient s3, String bucket) {
     private static final Duration GONE_MAX = Duration.ofSeconds(60);
 
-    /** An object gets a marker, the version behind it goes, then the marker; an upload as well. */
+    /**
+ * Checks that an object, its noncurrent version, its delete marker and an incomplete upload all expire.
+ */
     void run() {
         s3.createBucket(b -> b.bucket(bucket)).join();
         s3.putBucketVersioning(b ->

@@ -197,7 +197,9 @@ class LimitsIT {
                 .isEqualTo("TooManyBuckets");
     }
 
-    /** Her 12 objects are in buckets that sort after 10,500 empty ones of her own. */
+    /**
+ * The user's 12 objects are in buckets that sort after 10,500 of the user's empty buckets.
+ */
     private void quotaCountsBucketsBeyondTheFirstPage(S3AsyncClient alice) {
         assertThat(command("user", "quota", "alice", "--objects", "12"))
                 .contains("bucket limit: 4");
@@ -214,7 +216,7 @@ class LimitsIT {
                                         b -> b.bucket("z-fourth").key("k"),
                                         AsyncRequestBody.empty())
                                 .join())
-                .hasMessageMatching("(?s).*There are [1-9][0-9]+ bytes.*");
+                .hasMessageMatching("(?s).*Current usage is [1-9][0-9]+ bytes.*");
     }
 
     private S3AsyncClient user(TestCluster cluster, String name) throws IOException {

@@ -26,15 +26,14 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 
 /**
- * Three brokers, three placement instances and two gateways in processes of their own; clients that
- * write, replace, delete, read and list a few keys; and all the while something is killed or
- * paused. What each key's clients saw must be linearizable, and no key may be without an answer for
- * long.
- *
- * <p>{@code -Dseconds=300} for longer, {@code -Dseed=N} for the same faults again.
+ * Runs three brokers, three metadata instances and two gateways in separate processes. Clients write, replace, delete, read and list a few keys while processes are killed and paused. Each key's history must be linearizable, and no key may be unavailable for long.
+ * 
+ * <p>Use {@code -Dseconds=300} for a longer run and {@code -Dseed=N} to repeat the same faults.
  */
 class LinearizabilityIT {
-    /** Less than a round takes, so that there is one. */
+    /**
+ * The default is shorter than one round, so exactly one round runs.
+ */
     private static final int SECONDS = Integer.getInteger("seconds", 20);
 
     private static final int INSTANCES = 3;
@@ -43,7 +42,9 @@ class LinearizabilityIT {
     private static final long OPERATIONS_MIN = 100;
     private static final String BUCKET = "register";
 
-    /** After an instance is gone; brokers are given theirs, and the answers' own time. */
+    /**
+ * Longest allowed outage after a metadata instance fails. Broker faults have their own limit.
+ */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
 
     private static final Duration RECOVERY_MAX = Duration.ofSeconds(60);
@@ -95,7 +96,7 @@ class LinearizabilityIT {
             new RegisterClient(CLIENTS, gateways, BUCKET, history, seed).readAll();
             gateways.forEach(S3AsyncClient::close);
         }
-        assertThat(died.get()).as("what a client died of").isNull();
+        assertThat(died.get()).as("uncaught client failure").isNull();
         check(seed);
     }
 
@@ -105,7 +106,9 @@ class LinearizabilityIT {
         }
     }
 
-    /** One instance and one broker at a time, for as long as there is time. */
+    /**
+ * Injects faults into one instance and one broker at a time, until the time is up.
+ */
     private void disturb(ProcessFaults faults, PlacementGroup group, Random random)
             throws Exception {
         long endNs = System.nanoTime() + Duration.ofSeconds(SECONDS).toNanos();
@@ -113,7 +116,7 @@ class LinearizabilityIT {
         for (int round = 0; ; round++) {
             String killed = faults.anyOf(RoleKind.PLACEMENT);
             killAnInstance(faults, killed);
-            // the others own everything until that one has warmed up
+            // The other instances own all partitions until the restarted one has warmed up.
             String owner = faults.anyOtherThan(killed, RoleKind.PLACEMENT);
             pauseAnInstance(faults, owner, pauseSeconds(round, random));
             if (round % 2 == 0) {
@@ -131,7 +134,9 @@ class LinearizabilityIT {
         }
     }
 
-    /** In the second round, which a longer run has, for ten sessions. */
+    /**
+ * Returns the pause length. The second round, reached only in longer runs, pauses for ten session timeouts.
+ */
     private static int pauseSeconds(int round, Random random) {
         return switch (round) {
             case 0 -> 10;
@@ -148,7 +153,9 @@ class LinearizabilityIT {
         silence("killed " + victim, atNs);
     }
 
-    /** Longer than its session: others own its partitions when it wakes up. */
+    /**
+ * Pauses an instance beyond its session timeout, so that it has lost its partitions when it resumes.
+ */
     private void pauseAnInstance(ProcessFaults faults, String victim, int seconds)
             throws Exception {
         long atNs = System.nanoTime();
@@ -160,9 +167,8 @@ class LinearizabilityIT {
     }
 
     /**
-     * At the worst moment: one instance joins anew and waits for its answer, which another holds
-     * up. It closes no connection, and comes back only when all do without it.
-     */
+ * Freezes the group coordinator at the worst time: while a rejoining instance waits for a response that another instance is delaying. The coordinator closes no connections and resumes only after the group has recovered without it.
+ */
     private void loseTheCoordinatorSilently(ProcessFaults faults, PlacementGroup group)
             throws Exception {
         String joining = faults.anyOf(RoleKind.PLACEMENT);
@@ -192,7 +198,9 @@ class LinearizabilityIT {
         awaitWrites("woke " + victim + " after " + seconds + " s");
     }
 
-    /** Reads alone would not do: they are answered while nothing can be written. */
+    /**
+ * Waits for a write to every key. Reads are not enough, because they succeed while writes are impossible.
+ */
     private void awaitWrites(String after) {
         long fromNs = System.nanoTime();
         Awaitility.await(after + ": a write of every key")
@@ -225,11 +233,7 @@ class LinearizabilityIT {
 
     private void check(long seed) throws Exception {
         System.out.println(
-                "%d answers, %d unknown outcomes; longest without an answer for some key: %s"
-                        .formatted(
-                                history.count() - history.unknownCount(),
-                                history.unknownCount(),
-                                silences));
+                "%d responses, %d unknown outcomes; longest outage of any key: %s".formatted(history.count() - history.unknownCount(), history.unknownCount(), silences));
         Path file = Path.of("target", "linearizability-" + seed + ".txt");
         history.write(file);
         for (String key : history.keys()) {
@@ -247,7 +251,9 @@ class LinearizabilityIT {
         assertThat(history.count()).as("operations").isGreaterThan(OPERATIONS_MIN);
     }
 
-    /** It does not try again: each answer is seen. */
+    /**
+ * Returns a client that does not retry, so that every response is recorded.
+ */
     private static S3AsyncClient client(TestCluster cluster, int port) {
         return S3AsyncClient.builder()
                 .httpClientBuilder(TestCluster.httpClient())

@@ -18,11 +18,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Class LOCAL on 17 nodes: what a node takes with it is rebuilt of the local groups. Then one of
- * the three datacenters goes: see {@link LostDatacenter}.
+ * Checks that class LOCAL on 17 nodes rebuilds a lost node's shards from their local groups. One of the three datacenters then fails; see {@link LostDatacenter}.
  */
 class LocalClassIT {
-    /** Four chunks: too few reads for the agent to know when one is late, so it hedges none. */
+    /**
+ * Four chunks give the repair agent too few latency samples to hedge any read.
+ */
     private static final int FOUR_CHUNKS = 4_000_000;
 
     @Test
@@ -37,14 +38,14 @@ class LocalClassIT {
             objects.put("a", FOUR_CHUNKS, "LOCAL");
             ChunkWords words = new ChunkWords(cluster);
             Set<ChunkId> chunks = words.placed("LOCAL");
-            words.await(chunks, "whole", ChunkComplete.class::isInstance);
+            words.await(chunks, "fully redundant", ChunkComplete.class::isInstance);
 
             ChunkPlaced first = words.placements("LOCAL").getFirst();
             NodeId victim = first.nodes().getFirst();
             cluster.stopNode(victim.value());
-            assertIsRead(objects); // at once, before the others notice
+            assertIsRead(objects); // Read immediately, before the failure is detected.
             words.awaitAny(chunks, "one shard missing", ChunkDegraded.class::isInstance);
-            words.await(chunks, "whole without the node", ChunkComplete.class::isInstance);
+            words.await(chunks, "fully redundant without the node", ChunkComplete.class::isInstance);
 
             ShardId lost = new ShardId(first.chunk(), 0);
             Awaitility.await("its first shard rebuilt")
@@ -66,7 +67,9 @@ class LocalClassIT {
         assertThat(objects.get("a")).isEqualTo(Objects.content("a", FOUR_CHUNKS));
     }
 
-    /** The others of its group: 0-5 and 12, or 6-11 and 13. Of a global parity all data. */
+    /**
+ * Returns the shards needed to rebuild a shard: the rest of its group (0-5 and 12, or 6-11 and 13), or all data shards for a global parity.
+ */
     private static List<Integer> sources(int index) {
         if (index >= 14) {
             return IntStream.range(0, 12).boxed().toList();

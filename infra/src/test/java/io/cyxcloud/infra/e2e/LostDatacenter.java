@@ -13,35 +13,32 @@ import java.util.concurrent.Executors;
 import org.awaitility.Awaitility;
 
 /**
- * One of three datacenters goes at once, and with it more than a third of the nodes. What is stored
- * as GEO is read all the while. The nodes are silent and not failed: nothing of them is rebuilt.
+ * Stops one of three datacenters, which holds more than a third of the nodes. GEO objects must stay readable throughout. The nodes must remain suspected rather than failed, so nothing is rebuilt.
  */
 final class LostDatacenter {
     private static final int THREE_CHUNKS = 9_000_001;
 
-    /** More than a node that is silent alone has until it has failed. */
+    /**
+ * Longer than it takes for a single silent node to be marked as failed.
+ */
     private static final Duration SILENCE = Duration.ofSeconds(10);
 
     private final TestCluster cluster;
     private final StatusScreen status;
 
-    /**
-     * @param data the cluster's folder
-     */
     LostDatacenter(TestCluster cluster, Path data) {
         this.cluster = cluster;
         this.status = new StatusScreen(data);
     }
 
     /**
-     * Has it happen.
-     *
-     * @param failed a node that is gone already; it stands in another datacenter
-     */
+ * Runs the scenario.
+ * @param failed a node that has already failed; a different datacenter is stopped
+ */
     void go(Objects objects, String failed) throws Exception {
         objects.put("geo", THREE_CHUNKS, "GEO");
         ChunkWords words = new ChunkWords(cluster);
-        words.await(words.placed("GEO"), "whole", ChunkComplete.class::isInstance);
+        words.await(words.placed("GEO"), "fully redundant", ChunkComplete.class::isInstance);
         String datacenter = failed.startsWith("dc1-") ? "dc2-" : "dc1-";
         List<String> lost =
                 cluster.nodeNames().stream().filter(node -> node.startsWith(datacenter)).toList();
@@ -49,7 +46,7 @@ final class LostDatacenter {
             all.invokeAll(lost.stream().map(this::stopping).toList());
         }
         long stoppedMs = System.currentTimeMillis();
-        Awaitility.await("a long silence")
+        Awaitility.await("the outage to last long enough")
                 .atMost(SILENCE.multipliedBy(3))
                 .until(() -> {
                     assertThat(objects.get("geo")).isEqualTo(Objects.content("geo", THREE_CHUNKS));

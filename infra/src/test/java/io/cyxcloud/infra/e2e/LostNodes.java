@@ -22,9 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Nodes that die and never come back. Everything can be read at every moment, by a client that does
- * not retry; the log says that shards are gone, and full redundancy returns by itself. When {@code
- * cyxcloud status} says so, the audit, which reads every byte, must agree.
+ * Fails nodes permanently. All objects must stay readable by a client that does not retry, the log must report the missing shards, and repair must restore full redundancy. When {@code cyxcloud status} reports that, a deep audit must agree.
  */
 final class LostNodes implements AutoCloseable {
     static final int GRACE_MS = 3_000;
@@ -32,7 +30,9 @@ final class LostNodes implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LostNodes.class);
     private static final Duration WHOLE_MAX = Duration.ofMinutes(5);
 
-    /** At once: one is lost in all, then two, then four. */
+    /**
+ * Nodes that fail together in each step, for totals of one, two and four.
+ */
     private static final int[] DEATHS = {1, 1, 2};
 
     private final TestCluster cluster;
@@ -44,8 +44,9 @@ final class LostNodes implements AutoCloseable {
     private final List<String> dead = new ArrayList<>();
 
     /**
-     * @param written keys of the bucket's objects, with their sizes
-     */
+ * Creates the scenario.
+ * @param written the sizes of the bucket's objects, by key
+ */
     LostNodes(TestCluster cluster, Path data, String bucket, Map<String, Integer> written) {
         this.cluster = cluster;
         this.audit = new AuditCommand(data);
@@ -55,7 +56,9 @@ final class LostNodes implements AutoCloseable {
         this.written = Map.copyOf(written);
     }
 
-    /** Nodes die while so many are left that all shards of a chunk find a place. */
+    /**
+ * Fails nodes as long as enough remain to place all shards of a chunk.
+ */
     void dieForGood(StorageClass stored, Random random) throws Exception {
         List<String> nodes = new ArrayList<>(cluster.nodeNames());
         Collections.shuffle(nodes, random);
@@ -88,12 +91,12 @@ final class LostNodes implements AutoCloseable {
             long diedNs = System.nanoTime();
             words.awaitAny(
                     words.placed(stored.name()),
-                    "shards are gone with " + victims,
+                    "degraded chunks after losing " + victims,
                     ChunkDegraded.class::isInstance);
             awaitWhole(victims);
-            assertThat(differences()).as("status says that all is whole").isEmpty();
+            assertThat(differences()).as("status reports full redundancy").isEmpty();
             LOG.info(
-                    "{} died: {} reads, whole again after {} s",
+                    "{} failed: {} reads, fully redundant again after {} s",
                     victims,
                     reads,
                     Duration.ofNanos(System.nanoTime() - diedNs).toSeconds());
@@ -117,16 +120,18 @@ final class LostNodes implements AutoCloseable {
         }
     }
 
-    /** Whether status says so; whatever else it says must be so, too. */
+    /**
+ * Returns whether status reports full redundancy, and asserts that the rest of the report is accurate.
+ */
     private boolean isWhole() throws Exception {
         JsonNode told = status.look();
         assertThat(told.get("state").asText()).as(told.toString()).isNotEqualTo("healthy");
-        assertThat(nodes(told, "healthy")).as("who is healthy").doesNotContainAnyElementsOf(dead);
-        assertThat(dead).as("who has died").containsAll(nodes(told, "failed"));
+        assertThat(nodes(told, "healthy")).as("healthy nodes").doesNotContainAnyElementsOf(dead);
+        assertThat(dead).as("failed nodes").containsAll(nodes(told, "failed"));
         JsonNode redundancy = told.get("redundancy");
         assertThat(redundancy.get("lost").asInt()).as(told.toString()).isZero();
         return nodes(told, "failed").size() == dead.size()
-                && redundancy.get("whole").asInt() == redundancy.get("chunks").asInt();
+                && redundancy.get("fullyRedundant").asInt() == redundancy.get("chunks").asInt();
     }
 
     private static List<String> nodes(JsonNode status, String health) {
@@ -143,7 +148,9 @@ final class LostNodes implements AutoCloseable {
         });
     }
 
-    /** Without that the dead do not answer. */
+    /**
+ * Returns the audit's findings, except those about the failed nodes.
+ */
     private List<String> differences(String... options) throws Exception {
         return audit.differences(options).stream()
                 .filter(line -> dead.stream().noneMatch(node -> line.endsWith(" on " + node)))

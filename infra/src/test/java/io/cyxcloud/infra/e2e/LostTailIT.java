@@ -202,7 +202,7 @@ class LostTailIT {
                         data,
                         "placement.horizon=" + HORIZON.toSeconds() + "s",
                         "ingest.lease=30s",
-                        "placement.unplacedKept=40s");
+                        "placement.unplacedRetention=40s");
     }
 
     private String reconcile() {

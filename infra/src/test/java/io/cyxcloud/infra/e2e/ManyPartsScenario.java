@@ -46,9 +46,7 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.Part;
 
 /**
- * An upload of as many parts as there may be. They have 5 MiB each but the last, 50 GB in all,
- * which nobody sends: of all but the last the metadata hears as from a gateway that has stored
- * them. What clients ask is asked over S3.
+ * Completes an upload with the maximum number of parts. To avoid sending 50 GB (5 MiB per part), all parts but the last are committed directly to metadata, as a gateway would do. All other calls use S3.
  */
 final class ManyPartsScenario {
     private static final String KEY = "many";
@@ -118,7 +116,9 @@ final class ManyPartsScenario {
         isThere();
     }
 
-    /** The largest event that there is. */
+    /**
+ * Waits for the commit event, which is the largest possible event.
+ */
     private static void awaitTold(EventTail<ObjectEvent> events) {
         AtomicBoolean told = new AtomicBoolean();
         await().atMost(TOLD_MAX)
@@ -184,7 +184,9 @@ final class ManyPartsScenario {
                         new StreamId(UUID.randomUUID()), PART_BYTES, 1, PART_BYTES, key));
     }
 
-    /** Page by page. */
+    /**
+ * Lists all parts, following pagination.
+ */
     private List<Part> listed(String upload) {
         List<Part> parts = new ArrayList<>();
         s3.listPartsPaginator(b -> b.bucket(bucket).key(KEY).uploadId(upload))

@@ -26,8 +26,7 @@ import software.amazon.awssdk.core.async.AsyncResponseTransformer;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 
 /**
- * What is done is counted, the process says that it is ready, and what dashboards and alerts ask
- * for is told.
+ * Checks that requests are counted, that the process reports ready, and that every metric used by dashboards and alerts is exported.
  */
 final class MetricsScenario {
     private static final int SIZE = 100_000;
@@ -37,7 +36,6 @@ final class MetricsScenario {
     private final String bucket;
     private final String address;
 
-    /** Of the processes' folder. */
     MetricsScenario(Path folder, KafkaAccess kafka, S3AsyncClient s3, String bucket)
             throws IOException {
         this.kafka = kafka;
@@ -46,7 +44,9 @@ final class MetricsScenario {
         this.address = address(folder);
     }
 
-    /** Where a development cluster tells its metrics. */
+    /**
+ * Returns the metrics address of the development cluster in a directory.
+ */
     static String address(Path folder) throws IOException {
         return new ObjectMapper()
                 .readTree(folder.resolve("metrics/dev.json").toFile())
@@ -100,7 +100,9 @@ final class MetricsScenario {
         }
     }
 
-    /** By the id that the client was told. */
+    /**
+ * Waits for the access log record with the request id that the client received.
+ */
     private void awaitRecord(String requestId) {
         List<AccessRecord> found = new ArrayList<>();
         EventTail<AccessRecord> tail =
@@ -127,7 +129,9 @@ final class MetricsScenario {
         assertThat(put.bytesIn()).isGreaterThanOrEqualTo(SIZE);
     }
 
-    /** Of a series; 0 when it is not there. */
+    /**
+ * Returns the value of a series, or 0 if it is absent.
+ */
     static double value(String metrics, String series) {
         Matcher found =
                 Pattern.compile("^" + Pattern.quote(series) + " (\\S+)$", Pattern.MULTILINE)

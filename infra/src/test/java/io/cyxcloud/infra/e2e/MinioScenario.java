@@ -21,7 +21,9 @@ import java.util.ArrayList;
 import java.util.List;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 
-/** MinIO's client for Java: uploads of unknown length, objects made of others, listings. */
+/**
+ * Tests MinIO's Java client: uploads of unknown length, composed objects and listings.
+ */
 final class MinioScenario {
     private static final String BUCKET = "minio";
     private static final long PART_BYTES = 5 << 20;
@@ -88,7 +90,9 @@ final class MinioScenario {
         }
     }
 
-    /** A list that the client may write to. */
+    /**
+ * Returns a mutable list, because the client modifies it.
+ */
     private static List<SourceObject> sources(String... keys) {
         List<SourceObject> sources = new ArrayList<>();
         for (String key : keys) {

@@ -6,7 +6,9 @@ import ch.qos.logback.core.read.ListAppender;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 
-/** What this process logs of the connections to nodes that it makes. */
+/**
+ * Captures this process's log messages about new connections to nodes.
+ */
 final class NodeConnections implements AutoCloseable {
     private final Logger logger =
             (Logger) LoggerFactory.getLogger("io.cyxcloud.shardstore.client.NodeConnection");
@@ -17,7 +19,9 @@ final class NodeConnections implements AutoCloseable {
         logger.addAppender(events);
     }
 
-    /** Each with what it runs over. */
+    /**
+ * Returns one message per connection, which names its transport.
+ */
     List<String> made() {
         return List.copyOf(events.list).stream()
                 .map(ILoggingEvent::getFormattedMessage)

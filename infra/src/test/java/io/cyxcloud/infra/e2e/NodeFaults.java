@@ -23,22 +23,34 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What can happen to a storage node and its disk. For one thread. */
+/**
+ * Injects faults into storage nodes and their disks. Not thread-safe.
+ */
 final class NodeFaults {
     private static final Logger LOG = LoggerFactory.getLogger(NodeFaults.class);
     private static final int FLIPS_MAX = 5;
-    private static final long CAPACITY_BYTES = 4L << 30; // as the cluster's nodes have
+    private static final long CAPACITY_BYTES = 4L << 30; // Same as the cluster's nodes.
 
     enum Kind {
-        /** Away, and back with all it had. */
+        /**
+ * The node stops and returns with its data.
+ */
         STOPPED,
-        /** Back with an empty disk. */
+        /**
+ * The node returns with an empty disk.
+ */
         DISK_REPLACED,
-        /** Bits of its files turn while it runs. */
+        /**
+ * Bits in the node's files flip while it runs.
+ */
         BITS_FLIPPED,
-        /** Back without some shards, of which it knows nothing. */
+        /**
+ * The node returns having silently lost some shards.
+ */
         SHARDS_GONE,
-        /** Back with a shard that nobody stored there. */
+        /**
+ * The node returns with a shard that was never placed on it.
+ */
         STRAY_SHARD
     }
 
@@ -51,10 +63,9 @@ final class NodeFaults {
     }
 
     /**
-     * Strikes.
-     *
-     * @return whether the node is stopped now, to be started by the caller
-     */
+ * Injects a fault.
+ * @return whether the node is now stopped and the caller must restart it
+ */
     boolean strike(String node, Kind kind) throws Exception {
         LOG.info("{}: {}", node, kind);
         if (kind == Kind.BITS_FLIPPED) {
@@ -99,7 +110,9 @@ final class NodeFaults {
         void on(ShardEngine engine);
     }
 
-    /** Changes the disk as if the node had told the log of it. */
+    /**
+ * Modifies the disk and marks the changes as already published.
+ */
     private void change(String node, Change change) {
         try (ShardEngine engine = engine(node)) {
             change.on(engine);

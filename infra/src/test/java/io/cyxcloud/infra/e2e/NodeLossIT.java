@@ -21,8 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * What works with 14, 11, 10 and 9 of 14 nodes, what is told of the chunks, and that they are made
- * whole again. One test, because each stage needs the one before.
+ * Checks which operations work with 14, 11, 10 and 9 of 14 nodes, which chunk events are emitted, and that redundancy is restored. It is one test because each stage builds on the previous one.
  */
 class NodeLossIT {
     private static final int ONE_CHUNK = 1 << 20;
@@ -46,14 +45,14 @@ class NodeLossIT {
             StatusScreen screen = new StatusScreen(folder.resolve("data"));
             JsonNode well = screen.look();
             assertThat(well.get("state").asText()).as(well.toString()).isEqualTo("healthy");
-            assertThat(well.get("redundancy").get("whole").asInt()).isEqualTo(chunks.size());
-            // a whole datacenter, and one more
+            assertThat(well.get("redundancy").get("fullyRedundant").asInt()).isEqualTo(chunks.size());
+            // One whole datacenter and one more node.
             List<String> victims = List.of("dc1-n1", "dc1-n2", "dc1-n3", "dc1-n4", "dc4-n3");
 
             for (String victim : victims.subList(0, 3)) {
                 cluster.stopNode(victim);
             }
-            readAll(objects); // at once, before the others notice
+            readAll(objects); // Read immediately, before the failures are detected.
             write(objects, "unnoticed");
             cluster.awaitHealthy(11);
             write(objects, "eleven");
@@ -103,14 +102,16 @@ class NodeLossIT {
                 cluster.startNode(victim);
             }
             cluster.awaitHealthy(14);
-            words.await(chunks, "whole again", ChunkComplete.class::isInstance);
+            words.await(chunks, "fully redundant again", ChunkComplete.class::isInstance);
             write(objects, "again");
             readAll(objects);
             whatANodeTakesWithItComesBackByItself(cluster, objects, words);
         }
     }
 
-    /** GEO has twelve shards: two of the nodes are free to take what another one lost. */
+    /**
+ * Uses GEO, whose twelve shards leave two nodes free as repair targets.
+ */
     private void whatANodeTakesWithItComesBackByItself(
             TestCluster cluster, Objects objects, ChunkWords words) throws Exception {
         for (int size : new int[] {ONE_CHUNK, THREE_CHUNKS}) {
@@ -118,14 +119,14 @@ class NodeLossIT {
             written.put("geo/" + size, size);
         }
         Set<ChunkId> chunks = words.placed("GEO");
-        words.await(chunks, "whole", ChunkComplete.class::isInstance);
+        words.await(chunks, "fully redundant", ChunkComplete.class::isInstance);
 
         long stoppedMs = System.currentTimeMillis();
         cluster.stopNode("dc1-n2");
         words.awaitAny(chunks, "one shard missing", ChunkDegraded.class::isInstance);
         cluster.startNode("dc1-n2");
-        words.await(chunks, "whole, as the node is back", ChunkComplete.class::isInstance);
-        // none at all, unless this machine took longer to start the node
+        words.await(chunks, "fully redundant after the node returns", ChunkComplete.class::isInstance);
+        // Normally there are no repairs, unless the node took longer than the grace period to restart.
         assertThat(words.repairs(chunks))
                 .as("within the grace period")
                 .allMatch(isAfter(stoppedMs));
@@ -133,7 +134,7 @@ class NodeLossIT {
         long stoppedAgainMs = System.currentTimeMillis();
         cluster.stopNode("dc1-n3");
         words.awaitAny(chunks, "one shard missing", ChunkDegraded.class::isInstance);
-        words.await(chunks, "whole without the node", ChunkComplete.class::isInstance);
+        words.await(chunks, "fully redundant without the node", ChunkComplete.class::isInstance);
         cluster.awaitHealthy(13);
         assertThat(words.repairs(chunks))
                 .filteredOn(command -> command.atMs() >= stoppedAgainMs)
@@ -145,7 +146,9 @@ class NodeLossIT {
         readAll(objects);
     }
 
-    /** Whether a node that stopped then had its grace. */
+    /**
+ * Matches repairs scheduled after the grace period of a node that stopped at the given time.
+ */
     private static Predicate<RepairScheduled> isAfter(long stoppedMs) {
         return command -> command.atMs() >= stoppedMs + GRACE_MS;
     }

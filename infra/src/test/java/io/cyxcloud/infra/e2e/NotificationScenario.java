@@ -27,7 +27,9 @@ import software.amazon.awssdk.services.s3.model.FilterRule;
 import software.amazon.awssdk.services.s3.model.QueueConfiguration;
 import software.amazon.awssdk.services.s3.model.TopicConfiguration;
 
-/** A bucket tells a webhook of its writes and a topic of its deletions. */
+/**
+ * Checks that a bucket's write notifications reach a webhook and its delete notifications reach a topic.
+ */
 final class NotificationScenario implements AutoCloseable {
     private static final String TOPIC = "deletions";
     private static final Duration TOLD_MAX = Duration.ofSeconds(60);
@@ -37,7 +39,9 @@ final class NotificationScenario implements AutoCloseable {
     private final List<String> got = new CopyOnWriteArrayList<>();
     private volatile int answer = 200;
 
-    /** Opens the webhook; what it gets while it answers errors, it has got all the same. */
+    /**
+ * Starts the webhook. It records events even while it responds with errors.
+ */
     NotificationScenario() throws IOException {
         webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         webhook.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
@@ -52,7 +56,9 @@ final class NotificationScenario implements AutoCloseable {
         webhook.start();
     }
 
-    /** Of the cluster that it runs in. */
+    /**
+ * Returns the setting that the cluster must be started with.
+ */
     String setting() {
         return "notifications.targets=hook=http://127.0.0.1:%d/,log=kafka:%s"
                 .formatted(webhook.getAddress().getPort(), TOPIC);
@@ -75,7 +81,7 @@ final class NotificationScenario implements AutoCloseable {
                                 .containsExactlyInAnyOrder(
                                         "ObjectCreated:Put in/a", "ObjectCreated:Copy in/b"));
 
-        // it has the event, but whoever brought it is gone before that is written down
+        // The webhook receives the event, but the notifier stops before it commits the offset.
         answer = 503;
         put(s3, bucket, "in/c");
         await().atMost(TOLD_MAX).until(() -> got.contains("ObjectCreated:Put in/c"));

@@ -12,7 +12,9 @@ import org.awaitility.Awaitility;
 import software.amazon.awssdk.core.async.AsyncRequestBody;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 
-/** An operator looks where an object is and what became of it. */
+/**
+ * Tests {@code cyxcloud object show} and {@code cyxcloud object history}.
+ */
 final class ObjectScenario {
     private static final Duration STORED_MAX = Duration.ofSeconds(30);
 
@@ -42,12 +44,12 @@ final class ObjectScenario {
         assertThat(Commands.said(1, "object", "show", bucket, key, "--data", data))
                 .contains("there is no looked/at");
         assertThat(Commands.said(1, "object", "history", bucket, "never", "--data", data))
-                .contains("the log has nothing of never");
+                .contains("no events for never");
         assertThat(history(key).lines())
                 .satisfiesExactly(
                         line -> assertThat(line).contains("written: 100 bytes"),
                         line -> assertThat(line).contains("written: 3,000,000 bytes"),
-                        line -> assertThat(line).contains("gone for good"));
+                        line -> assertThat(line).contains("permanently deleted"));
         assertThat(history(key, "--shards"))
                 .contains("ChunkPlaced", "ShardStored", "ChunkComplete");
     }

@@ -18,8 +18,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
- * Objects of one bucket whose content follows from their key, so that a test can check them without
- * keeping them.
+ * An S3 client for one bucket. Each object's content is derived from its key, so tests can verify objects without keeping them.
  */
 final class Objects implements AutoCloseable {
     private final SteadyHttpClient http =
@@ -29,7 +28,9 @@ final class Objects implements AutoCloseable {
     private final String bucket;
     private final int port;
 
-    /** A client that does not retry: the test sees each answer. */
+    /**
+ * Creates a client that does not retry, so the test sees every response.
+ */
     Objects(TestCluster cluster, String bucket) {
         this(cluster, bucket, 1);
     }
@@ -65,7 +66,9 @@ final class Objects implements AutoCloseable {
         s3.createBucket(b -> b.bucket(bucket)).join();
     }
 
-    /** The content of a key: random bytes seeded by it. */
+    /**
+ * Returns random bytes seeded by the key.
+ */
     static byte[] content(String key, int sizeBytes) {
         byte[] bytes = new byte[sizeBytes];
         new Random(key.hashCode()).nextBytes(bytes);
@@ -79,7 +82,9 @@ final class Objects implements AutoCloseable {
                 .join();
     }
 
-    /** In a storage class of S3's header. */
+    /**
+ * Writes an object with the given storage class.
+ */
     void put(String key, int sizeBytes, String storageClass) {
         s3.putObject(
                         b -> b.bucket(bucket).key(key).storageClass(storageClass),
@@ -87,7 +92,9 @@ final class Objects implements AutoCloseable {
                 .join();
     }
 
-    /** A PUT that must not replace anything. */
+    /**
+ * Sends a PUT with {@code If-None-Match: *}.
+ */
     CompletableFuture<PutObjectResponse> createOnly(String key, int sizeBytes) {
         return s3.putObject(
                 b -> b.bucket(bucket).key(key).ifNoneMatch("*"),
@@ -106,7 +113,9 @@ final class Objects implements AutoCloseable {
                 .join();
     }
 
-    /** A PUT that must not replace anything but the object with this ETag. */
+    /**
+ * Sends a PUT with If-Match.
+ */
     CompletableFuture<PutObjectResponse> replace(
             String key, String etag, String text, String storageClass) {
         return s3.putObject(
@@ -118,13 +127,17 @@ final class Objects implements AutoCloseable {
         s3.deleteObject(b -> b.bucket(bucket).key(key)).join();
     }
 
-    /** One part comes, and then the client gives up. */
+    /**
+ * Starts a multipart upload, uploads one part and aborts it.
+ */
     void abortedUpload(String key, int sizeBytes) {
         String upload = begunUpload(key, sizeBytes);
         s3.abortMultipartUpload(b -> b.bucket(bucket).key(key).uploadId(upload)).join();
     }
 
-    /** One part comes; returns the id of the upload. */
+    /**
+ * Starts a multipart upload, uploads one part and returns the upload id.
+ */
     String begunUpload(String key, int sizeBytes) {
         String upload = s3.createMultipartUpload(b -> b.bucket(bucket).key(key)).join().uploadId();
         s3.uploadPart(
@@ -140,7 +153,9 @@ final class Objects implements AutoCloseable {
                 .asByteArrayUnsafe();
     }
 
-    /** All keys, over as many pages as it takes. */
+    /**
+ * Returns all keys, following pagination.
+ */
     List<String> keys() {
         List<String> keys = new ArrayList<>();
         s3.listObjectsV2Paginator(b -> b.bucket(bucket))
@@ -149,7 +164,9 @@ final class Objects implements AutoCloseable {
         return keys;
     }
 
-    /** What the server answered to the call, which must fail. */
+    /**
+ * Runs a call that must fail and returns its S3 error.
+ */
     static S3Exception refusal(Runnable call) {
         try {
             call.run();
@@ -159,7 +176,7 @@ final class Objects implements AutoCloseable {
             }
             throw e;
         }
-        throw new AssertionError("the call was not refused");
+        throw new AssertionError("the call was not rejected");
     }
 
     @Override

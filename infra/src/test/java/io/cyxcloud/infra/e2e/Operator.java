@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;
 
-/** Gives orders about nodes with {@code cyxcloud node}. For one thread. */
+/**
+ * Runs {@code cyxcloud node} commands against a test cluster. Not thread-safe.
+ */
 final class Operator {
     private final TestCluster cluster;
     private final StringWriter said = new StringWriter();
@@ -29,7 +31,9 @@ final class Operator {
         return line.execute(all.toArray(String[]::new));
     }
 
-    /** What the last command printed. */
+    /**
+ * Returns the output of the last command.
+ */
     String said() {
         return said.toString();
     }

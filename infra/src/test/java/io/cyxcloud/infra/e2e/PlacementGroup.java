@@ -15,12 +15,18 @@ import org.apache.kafka.clients.admin.DescribeConsumerGroupsOptions;
 import org.apache.kafka.common.GroupState;
 import org.awaitility.Awaitility;
 
-/** The group of a cluster's placement instances, as its coordinator sees it. */
+/**
+ * Observes the consumer group of a cluster's metadata instances through its coordinator.
+ */
 final class PlacementGroup implements AutoCloseable {
-    /** Well within a heartbeat, with which a rebalance may end. */
+    /**
+ * Much shorter than the heartbeat interval, within which a rebalance can finish.
+ */
     private static final Duration LOOK_EVERY = Duration.ofMillis(100);
 
-    /** Of a look; the next goes to another broker. */
+    /**
+ * Timeout of one poll. The next poll goes to another broker.
+ */
     private static final int LOOK_MS_MAX = 2_000;
 
     private final List<String> brokers;
@@ -44,7 +50,9 @@ final class PlacementGroup implements AutoCloseable {
                                                 LOOK_MS_MAX)));
     }
 
-    /** Waits until all threads of so many instances are its members, and have their tasks. */
+    /**
+ * Waits until the group is stable and has all threads of the given number of instances.
+ */
     void awaitStable(int instances) {
         var _ =
                 await(
@@ -54,7 +62,9 @@ final class PlacementGroup implements AutoCloseable {
                                         && group.members().size() == instances * threadsEach);
     }
 
-    /** Waits until members are joining anew; returns the broker that they wait for. */
+    /**
+ * Waits until the group is rebalancing and returns the coordinator's broker name.
+ */
     String awaitRebalance() {
         ConsumerGroupDescription joining =
                 await("a rebalance", group -> group.groupState() == GroupState.PREPARING_REBALANCE);

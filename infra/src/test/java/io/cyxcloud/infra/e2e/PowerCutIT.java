@@ -178,7 +178,9 @@ class PowerCutIT {
         }
     }
 
-    /** Acknowledged files are there, and whatever is there is complete. */
+    /**
+ * Checks that all acknowledged files exist and that every listed file is complete.
+ */
     private void checkTree(Objects tree) throws IOException {
         List<String> listed = tree.keys();
         assertThat(listed).containsAll(uploaded());

@@ -16,11 +16,12 @@ import software.amazon.awssdk.services.s3.S3AsyncClient;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 
 /**
- * Clients that write, overwrite and delete until the cluster dies, and a model of what they were
- * promised. An object's size identifies its version, and its content follows from key and size.
+ * Clients that write, overwrite and delete until the cluster dies, with a model of the acknowledged state. An object's size identifies its version, and its content is derived from its key and size.
  */
 final class PowerCutWriters {
-    /** What one client does in a loop. */
+    /**
+ * The operation that one client repeats.
+ */
     private enum Workload {
         INLINE,
         SHARDED,
@@ -75,7 +76,9 @@ final class PowerCutWriters {
         System.out.println("acknowledged rounds: " + rounds);
     }
 
-    /** Each key has its acknowledged version, or that of the request that was in flight. */
+    /**
+ * Checks that each key has its acknowledged version or that of the request that was in flight.
+ */
     void check(Objects objects) {
         List<String> listed = objects.keys();
         assertThat(attempted.keySet()).containsAll(listed);

@@ -29,7 +29,9 @@ final class ProcessFaults {
         return names.get(random.nextInt(names.size()));
     }
 
-    /** As {@code kill -9}. */
+    /**
+ * Kills a role with SIGKILL.
+ */
     void kill(String role) throws Exception {
         LOG.info("killing {}", role);
         cluster.stop(role);
@@ -39,7 +41,9 @@ final class ProcessFaults {
         cluster.start(role);
     }
 
-    /** The process does nothing, and does not know, until {@link #wake}. */
+    /**
+ * Freezes a role's process with SIGSTOP until {@link #wake}.
+ */
     void pause(String role) throws Exception {
         signal(role, "STOP");
     }
@@ -53,7 +57,9 @@ final class ProcessFaults {
         signal(cluster.pid(role), signal);
     }
 
-    /** Sends a process a signal: {@code STOP}, {@code CONT}. */
+    /**
+ * Sends a signal such as {@code STOP} or {@code CONT} to a process.
+ */
     static void signal(long pid, String signal) throws Exception {
         Process kill = new ProcessBuilder("kill", "-" + signal, String.valueOf(pid)).start();
         if (kill.waitFor() != 0) {

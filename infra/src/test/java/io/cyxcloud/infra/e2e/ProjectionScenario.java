@@ -25,7 +25,9 @@ import java.util.Map;
 import org.awaitility.Awaitility;
 import picocli.CommandLine;
 
-/** The tables of a cluster that runs, as an analyst sees them. */
+/**
+ * Queries the PostgreSQL projection of a running cluster.
+ */
 final class ProjectionScenario {
     private static final Path EXAMPLES = Path.of("deploy", "analytics");
     private static final Duration LEVEL_MAX = Duration.ofSeconds(30);
@@ -38,13 +40,15 @@ final class ProjectionScenario {
         this.ports = DevPorts.read(data).orElseThrow();
     }
 
-    /** The objects of a bucket, by key, are these sizes. */
+    /**
+ * Waits until the tables list exactly these keys and sizes for a bucket.
+ */
     void awaitObjects(String bucket, Map<String, Integer> sizes) {
         List<String> expected = new ArrayList<>();
         sizes.forEach((key, size) -> expected.add(key + " " + size));
-        Awaitility.await("the tables are level with the log")
+        Awaitility.await("the tables have caught up with the log")
                 .atMost(LEVEL_MAX)
-                .ignoreExceptionsInstanceOf(SQLException.class) // the tables are being made
+                .ignoreExceptionsInstanceOf(SQLException.class) // The tables may not exist yet.
                 .untilAsserted(() ->
                         assertThat(
                                         query(
@@ -56,7 +60,9 @@ final class ProjectionScenario {
                                 .containsExactlyInAnyOrderElementsOf(expected));
     }
 
-    /** Every query of the examples runs; those of what there is in any cluster find something. */
+    /**
+ * Runs every example query. Those about data that every cluster has must return rows.
+ */
     void theExamplesRun() throws Exception {
         List<String> empty = new ArrayList<>();
         for (String text : Files.readString(EXAMPLES.resolve("queries.sql")).split(";\n", -1)) {
@@ -70,7 +76,9 @@ final class ProjectionScenario {
                                 ".*(Repairs|lose shards|never completed|could not|closed).*"));
     }
 
-    /** As its comment says to start it. */
+    /**
+ * Runs the example consumer as its header comment describes.
+ */
     void theConsumerCounts() throws Exception {
         Process consumer =
                 new ProcessBuilder(
@@ -89,7 +97,9 @@ final class ProjectionScenario {
                 .allMatch(line -> line.matches("dc[1-4]-n[1-4] [1-9][0-9]*"));
     }
 
-    /** Emptied under the feet of who fills them, they are filled again. */
+    /**
+ * Resets the tables while the projection is running. It must refill them.
+ */
     void aResetBeginsAnew() {
         assertThat(command("reset", "--data", data.toString())).contains("the tables are empty");
     }
@@ -102,7 +112,7 @@ final class ProjectionScenario {
                                 .lines()
                                 .filter(line -> !line.startsWith("cyx.heartbeats"))
                                 .allMatch(line -> line.endsWith(" 0")));
-        Awaitility.await("a metric says so")
+        Awaitility.await("the lag metric is zero")
                 .atMost(LEVEL_MAX)
                 .until(() -> metrics().contains("\ncyxcloud_projection_behind_records 0.0\n"));
     }
@@ -129,7 +139,9 @@ final class ProjectionScenario {
         return DevDatabase.jdbcUrl(ports.database());
     }
 
-    /** The first column. */
+    /**
+ * Runs a query and returns its first column.
+ */
     private List<String> query(String sql) throws SQLException {
         List<String> rows = new ArrayList<>();
         try (Connection database = DriverManager.getConnection(url());

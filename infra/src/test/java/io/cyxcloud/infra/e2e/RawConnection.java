@@ -13,9 +13,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A connection to a gateway that sends what it is told, byte for byte. One thread at a time. */
+/**
+ * A raw TCP connection to a gateway that sends arbitrary bytes. Not thread-safe.
+ */
 final class RawConnection implements AutoCloseable {
-    /** An answer; of one that is cut off there is what came. */
+    /**
+ * An HTTP response. A truncated response contains the bytes that arrived.
+ */
     record Answer(int status, String head, String body) {
         boolean closes() {
             return head.toLowerCase(java.util.Locale.ROOT).contains("connection: close");
@@ -24,7 +28,9 @@ final class RawConnection implements AutoCloseable {
 
     private static final int HEAD_BYTES_MAX = 256 << 10;
 
-    /** A server may repeat a version that it does not know. */
+    /**
+ * A server may echo an HTTP version that it does not recognize.
+ */
     private static final Pattern STATUS = Pattern.compile("\\S+ (\\d{3}) .*");
 
     private static final Pattern LENGTH =
@@ -47,17 +53,18 @@ final class RawConnection implements AutoCloseable {
         send(text.getBytes(ISO_8859_1));
     }
 
-    /** Says that nothing more comes. */
+    /**
+ * Half-closes the connection.
+ */
     void endOutput() throws IOException {
         socket.shutdownOutput();
     }
 
     /**
-     * The next answer that is final.
-     *
-     * @return null when the connection ends before it
-     * @throws SocketTimeoutException when nothing comes for so long
-     */
+ * Reads the next final (non-1xx) response.
+ * @return null if the connection closes first
+ * @throws SocketTimeoutException if nothing arrives within the timeout
+ */
     @Nullable Answer answer(boolean bodiless, int timeoutMs) throws IOException {
         socket.setSoTimeout(timeoutMs);
         while (true) {
@@ -67,7 +74,7 @@ final class RawConnection implements AutoCloseable {
             }
             Matcher status = STATUS.matcher(head.substring(0, Math.max(0, head.indexOf('\r'))));
             if (!status.matches()) {
-                throw new IOException("no answer of HTTP: " + head);
+                throw new IOException("not an HTTP response: " + head);
             }
             int code = Integer.parseInt(status.group(1));
             if (code >= 200) {
@@ -90,17 +97,16 @@ final class RawConnection implements AutoCloseable {
             head.write(b);
             ends = b == "\r\n\r\n".charAt(ends) ? ends + 1 : b == '\r' ? 1 : 0;
             if (head.size() > HEAD_BYTES_MAX) {
-                throw new IOException("a head without an end");
+                throw new IOException("response headers are too long");
             }
         }
         return head.toString(ISO_8859_1);
     }
 
     /**
-     * Reads until the server ends the connection, in whichever way.
-     *
-     * @throws SocketTimeoutException when it does not for so long
-     */
+ * Reads until the server closes or resets the connection.
+ * @throws SocketTimeoutException if it does neither within the timeout
+ */
     void awaitEnd(int timeoutMs) throws IOException {
         socket.setSoTimeout(timeoutMs);
         try {
@@ -108,11 +114,13 @@ final class RawConnection implements AutoCloseable {
         } catch (SocketTimeoutException e) {
             throw e;
         } catch (IOException e) {
-            // reset
+            // The server reset the connection.
         }
     }
 
-    /** Drops the connection without a farewell. */
+    /**
+ * Closes the connection with a TCP reset.
+ */
     void reset() throws IOException {
         socket.setSoLinger(true, 0);
         socket.close();

@@ -12,8 +12,7 @@ import java.util.TreeMap;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 
 /**
- * Signs requests that no SDK would send, by the gateway's own idea of what they say. For some
- * minutes; thread-safe.
+ * Signs requests that no SDK would send, using the gateway's own canonicalization. The signing time is fixed at construction, so signatures are valid for a few minutes. Thread-safe.
  */
 final class RawSigner {
     static final String UNSIGNED = "UNSIGNED-PAYLOAD";
@@ -23,7 +22,9 @@ final class RawSigner {
     private final SigningScope scope;
     private final SigningKey key;
 
-    /** For "s3", "iam" or "sts". */
+    /**
+ * Creates a signer for the service "s3", "iam" or "sts".
+ */
     RawSigner(AwsCredentials credentials, String service) {
         this.accessKey = credentials.accessKeyId();
         this.scope = new SigningScope(date.substring(0, 8), "us-east-1", service);
@@ -31,11 +32,10 @@ final class RawSigner {
     }
 
     /**
-     * All headers, with the signature.
-     *
-     * @param headers by lower-case name, with the host
-     * @throws io.cyxcloud.s3.core.S3Exception when the target cannot be understood
-     */
+ * Returns the headers together with the signature headers.
+ * @param headers headers by lower-case name, including the host
+ * @throws io.cyxcloud.s3.core.S3Exception if the target cannot be parsed
+ */
     SortedMap<String, String> sign(
             String method, String target, SortedMap<String, String> headers, String payloadHash) {
         SortedMap<String, String> signed = new TreeMap<>(headers);
@@ -56,7 +56,9 @@ final class RawSigner {
         return signed;
     }
 
-    /** The head of a request whose body is not hashed. */
+    /**
+ * Returns the request line and signed headers of a request with an unsigned payload.
+ */
     String head(String method, String target, String... moreHeaders) {
         SortedMap<String, String> host = new TreeMap<>();
         host.put("host", "localhost");

@@ -11,7 +11,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 
-/** A bucket that is bound to two of the datacenters. */
+/**
+ * Tests a bucket whose region consists of two of the datacenters.
+ */
 final class RegionScenario implements AutoCloseable {
     static final String SETTING = "cluster.regions=eu-test-1=dc1+dc2";
 
@@ -29,11 +31,10 @@ final class RegionScenario implements AutoCloseable {
     }
 
     /**
-     * Stores what is to stay there.
-     *
-     * @param otherBucket which has an object that is copied
-     * @param key of that object
-     */
+ * Creates the regional bucket and writes objects to it.
+ * @param otherBucket a bucket with an object to copy
+ * @param key the key of that object
+ */
     void store(String otherBucket, String key) {
         assertThat(Objects.refusal(() -> create("moon")).awsErrorDetails().errorCode())
                 .isEqualTo("InvalidLocationConstraint");
@@ -61,7 +62,9 @@ final class RegionScenario implements AutoCloseable {
                 .join();
     }
 
-    /** Wherever shards were sent, by writers and by repairs, it was there. */
+    /**
+ * Checks that writers and repair placed every shard inside the region.
+ */
     void isKept(ChunkWords words) {
         List<ChunkPlaced> bound =
                 words.placements("COMPACT").stream()
@@ -69,7 +72,7 @@ final class RegionScenario implements AutoCloseable {
                         .toList();
         Set<ChunkId> chunks = bound.stream().map(ChunkPlaced::chunk).collect(Collectors.toSet());
         assertThat(chunks)
-                .as("the small object's, the large one's and the copy's")
+                .as("chunks of the small object, the large object and the copy")
                 .hasSizeGreaterThan(4);
         assertThat(
                         Stream.concat(

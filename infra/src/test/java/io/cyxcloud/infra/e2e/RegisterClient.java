@@ -20,8 +20,7 @@ import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * A client that does one random thing at a time to a few keys, each time through any gateway, and
- * writes down what it was told. Of one thread.
+ * A client that performs random operations on a few keys, one at a time and through a random gateway, and records the results. Not thread-safe.
  */
 final class RegisterClient {
     private static final Duration CALL_MAX = Duration.ofSeconds(15);
@@ -46,7 +45,9 @@ final class RegisterClient {
         this.random = new Random(seed);
     }
 
-    /** Does one thing. */
+    /**
+ * Performs one random operation.
+ */
     void step() {
         S3AsyncClient gateway = gateways.get(random.nextInt(gateways.size()));
         String key = history.keys().get(random.nextInt(history.keys().size()));
@@ -128,7 +129,9 @@ final class RegisterClient {
         }
     }
 
-    /** A listing says of every key what a read would, at some moment while it is made. */
+    /**
+ * Records a listing as one read of every key, each at some point during the call.
+ */
     private void list(S3AsyncClient gateway) {
         long startNs = System.nanoTime();
         try {
@@ -140,7 +143,7 @@ final class RegisterClient {
                 saw(key, startNs, listed.getOrDefault(key, Register.ABSENT));
             }
         } catch (CompletionException e) {
-            // a read that is not answered says nothing
+            // A failed read carries no information.
         }
     }
 
@@ -160,7 +163,9 @@ final class RegisterClient {
         return call.orTimeout(CALL_MAX.toMillis(), TimeUnit.MILLISECONDS).join();
     }
 
-    /** 0 when there was no answer. */
+    /**
+ * Returns the HTTP status of a failure, or 0 if there was no response.
+ */
     private static int status(CompletionException failure) {
         @Nullable Throwable cause = failure.getCause();
         return cause instanceof S3Exception refused ? refused.statusCode() : 0;

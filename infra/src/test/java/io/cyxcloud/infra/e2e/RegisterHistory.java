@@ -21,7 +21,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
-/** What all clients saw of a few keys, and the bodies they wrote: a number each. Thread-safe. */
+/**
+ * The operations that all clients observed on a few keys. Each written body encodes a unique number. Thread-safe.
+ */
 final class RegisterHistory {
     private final Map<String, Queue<Operation>> byKey = new ConcurrentHashMap<>();
     private final Map<String, Integer> byEtag = new ConcurrentHashMap<>();
@@ -66,7 +68,9 @@ final class RegisterHistory {
                 .count();
     }
 
-    /** The longest time after {@code fromNs} in which some key had no answer, in ns. */
+    /**
+ * Returns the longest time after {@code fromNs} in which some key had no response, in ns.
+ */
     long longestSilenceNs(long fromNs, long untilNs) {
         long longest = 0;
         for (String key : keys) {
@@ -85,7 +89,9 @@ final class RegisterHistory {
         return longest;
     }
 
-    /** Keeps it for people, sorted by start; one operation a line. */
+    /**
+ * Writes the history for inspection, one operation per line, sorted by key and start time.
+ */
     void write(Path file) throws IOException {
         List<String> lines = new ArrayList<>();
         for (String key : keys) {
@@ -101,7 +107,9 @@ final class RegisterHistory {
         return ("value " + value).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** The value of a body; a negative one, which nobody wrote, when it is none of ours. */
+    /**
+ * Returns the value in a body, or -1, which no client writes, if the body is not recognized.
+ */
     static int value(String body) {
         return body.startsWith("value ")
                 ? new BigInteger(body.substring("value ".length())).intValueExact()
@@ -112,7 +120,9 @@ final class RegisterHistory {
         return byEtag.getOrDefault(etag, -1);
     }
 
-    /** As S3 has it: the MD5 of the body, quoted. */
+    /**
+ * Returns the S3 ETag of a value: the quoted MD5 of its body.
+ */
     static String etag(int value) {
         try {
             return '"'

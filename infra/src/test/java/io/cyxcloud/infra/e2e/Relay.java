@@ -10,8 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Passes TCP connections on to another address. While it is cut, connections can be made and stay,
- * and no byte passes; afterwards what was held back does, as after a cut in a network. Thread-safe.
+ * A TCP proxy that can simulate a network partition. While partitioned, it accepts and keeps connections but forwards no bytes; the buffered bytes are delivered when it heals. Thread-safe.
  */
 final class Relay implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 << 10;
@@ -44,7 +43,7 @@ final class Relay implements AutoCloseable {
                 Socket client = listening.accept();
                 var _ = Thread.startVirtualThread(() -> join(client));
             } catch (IOException e) {
-                return; // closed
+                return; // The listening socket was closed.
             }
         }
     }
@@ -61,7 +60,7 @@ final class Relay implements AutoCloseable {
             answers.join();
             open.remove(server);
         } catch (IOException e) {
-            // nobody listens there: the client finds its connection closed
+            // The target is not listening, so the client sees its connection closed.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -69,7 +68,9 @@ final class Relay implements AutoCloseable {
         }
     }
 
-    /** Until one side ends; then both do. */
+    /**
+ * Forwards bytes until one side closes, then closes both.
+ */
     private void pass(Socket from, Socket to) {
         byte[] buffer = new byte[BUFFER_BYTES];
         try (from;
@@ -81,7 +82,7 @@ final class Relay implements AutoCloseable {
                 out.write(buffer, 0, count);
             }
         } catch (IOException e) {
-            // a side was closed, which is passed on
+            // One side was closed, which closes the other.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -10,7 +10,9 @@ import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
 
-/** A repair has one trace, from the decision through the agent to metadata and nodes. */
+/**
+ * Checks that a repair has one trace, from the decision through the agent to metadata and the nodes.
+ */
 final class RepairTrace {
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final int DATA_SHARDS = 10;
@@ -22,10 +24,9 @@ final class RepairTrace {
     }
 
     /**
-     * Waits for the one in which a shard was rebuilt.
-     *
-     * @param rebuilt from others
-     */
+ * Waits for the trace of a repair.
+ * @param rebuilt a shard that was rebuilt from other shards
+ */
     void await(ShardRelocated rebuilt) {
         Awaitility.await()
                 .atMost(SOON)

@@ -16,19 +16,19 @@ import java.util.regex.Pattern;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 
 /**
- * Draws requests from seeds: what clients send, signed, but with odd values in places, and often
- * damaged on the way. Thread-safe.
+ * Generates requests from seeds: realistic signed requests with some edge-case values, often corrupted afterwards. Thread-safe.
  */
 final class RequestFuzzer {
     /**
-     * A request.
-     *
-     * @param bytes each a character
-     * @param whole whether all that the head announces is there, so that an answer is due
-     */
+ * A generated request.
+ * @param bytes the raw request, one character per byte
+ * @param whole whether the body announced by the headers is complete, so that a response is required
+ */
     record Drawn(String method, String bytes, boolean whole) {}
 
-    /** In templates, what is between tildes may be replaced by one of {@link #ODD}. */
+    /**
+ * Matches the text between tildes in a template, which may be replaced by one of {@link #ODD}.
+ */
     private static final Pattern PLACE = Pattern.compile("~([^~]*)~");
 
     private static final int ODD_PERCENT = 12;
@@ -79,7 +79,9 @@ final class RequestFuzzer {
     private final String bucket;
     private final List<String> uploads;
 
-    /** About a bucket and uploads to it. */
+    /**
+ * Creates a fuzzer for a bucket and its multipart uploads.
+ */
     RequestFuzzer(AwsCredentials credentials, String bucket, List<String> uploads) {
         this.s3 = new RawSigner(credentials, "s3");
         this.iam = new RawSigner(credentials, "iam");
@@ -87,16 +89,20 @@ final class RequestFuzzer {
         this.uploads = uploads;
     }
 
-    /** The same for the same seed, but for the time in it. */
+    /**
+ * Generates a request. The same seed yields the same request, except for its timestamp.
+ */
     Drawn draw(long seed) {
         Random random = new Random(seed);
         for (int i = 0; i < 3; i++) {
-            random.nextInt(); // the first ones of neighbouring seeds are alike
+            random.nextInt(); // Adjacent seeds produce similar first values.
         }
         return new Draft(random).finish();
     }
 
-    /** One request in the making. */
+    /**
+ * A request under construction.
+ */
     private final class Draft {
         private final Random random;
         private final SortedMap<String, String> headers = new TreeMap<>();
@@ -170,7 +176,9 @@ final class RequestFuzzer {
             return bytes;
         }
 
-        /** Also frames the body where the hash says so. */
+        /**
+ * Chooses the payload hash and, for streaming payloads, applies aws-chunked framing to the body.
+ */
         private String payloadHash() {
             int kind = random.nextInt(100);
             if (kind < 45) {
@@ -222,7 +230,7 @@ final class RequestFuzzer {
                     sent = signer.sign(method, target, headers, payloadHash);
                 }
             } catch (S3Exception e) {
-                // goes without a signature
+                // Send the request unsigned.
             }
             String head = RawSigner.head(method, target, sent);
             return new Drawn(
@@ -239,7 +247,9 @@ final class RequestFuzzer {
             return chunks.toByteArray();
         }
 
-        /** Removes, repeats, adds or changes bytes somewhere, now and then. */
+        /**
+ * Randomly deletes, repeats, inserts or changes bytes in some requests.
+ */
         private Drawn damaged(Drawn drawn) {
             if (!chance(DAMAGED_PERCENT)) {
                 return drawn;

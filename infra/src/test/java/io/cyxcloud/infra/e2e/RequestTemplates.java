@@ -2,15 +2,16 @@ package io.cyxcloud.infra.e2e;
 
 import java.util.List;
 
-/** What requests are drawn from; what is between tildes may be replaced by something odd. */
+/**
+ * Templates for fuzzed requests. Text between tildes may be replaced by an edge-case value.
+ */
 final class RequestTemplates {
     /**
-     * What a request is about.
-     *
-     * @param methods that know it
-     * @param ofKeys whether it is about keys, not buckets
-     * @param document what is sent with it, empty for any bytes
-     */
+ * An S3 subresource that a request can address.
+ * @param methods the HTTP methods that support it
+ * @param ofKeys whether it applies to objects rather than buckets
+ * @param document the request body template; empty for arbitrary bytes
+ */
     record Topic(String methods, boolean ofKeys, String query, String document) {}
 
     static final Topic PLAIN = new Topic("", false, "", "");
@@ -291,7 +292,9 @@ final class RequestTemplates {
 
     private RequestTemplates() {}
 
-    /** Those that a method knows; never none. */
+    /**
+ * Returns the subresources that a method supports. The list is never empty.
+ */
     static List<Topic> topics(String method, boolean ofKeys) {
         List<Topic> known =
                 TOPICS.stream()

@@ -44,7 +44,9 @@ import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
-/** What the AWS SDK puts comes back byte for byte. */
+/**
+ * Checks that objects written with the AWS SDK read back byte for byte.
+ */
 class RoundTripIT {
     private static final String BUCKET = "round-trip";
 
@@ -143,7 +145,9 @@ class RoundTripIT {
                 });
     }
 
-    /** Of today: whoever owns buckets, and the nodes. */
+    /**
+ * Returns today's usage of tenants and nodes.
+ */
     private static List<JsonNode> usage(String... account) throws IOException {
         List<String> arguments = new ArrayList<>(List.of("usage", "--open", "--json", "--data"));
         arguments.add(folder.resolve("data").toString());
@@ -155,14 +159,16 @@ class RoundTripIT {
         return lines;
     }
 
-    /** Of the disk of the machine that tests run on nothing is known. */
+    /**
+ * The disk checks are not asserted, because they depend on the test machine.
+ */
     @Test
     void theDoctorFindsTheClusterWell() {
         StringWriter said = new StringWriter();
         int status = Commands.run(said, "doctor", "--data", folder.resolve("data").toString());
         assertThat(said.toString())
-                .containsPattern("ok +brokers +1 answer")
-                .containsPattern("ok +topics +[0-9]+ are there")
+                .containsPattern("ok +brokers +1 reachable")
+                .containsPattern("ok +topics +[0-9]+ exist")
                 .containsPattern("ok +durability")
                 .containsPattern("ok +clocks")
                 .containsPattern("ok +ports")
@@ -259,7 +265,9 @@ class RoundTripIT {
                 .hasCauseInstanceOf(NoSuchKeyException.class);
     }
 
-    /** A small object travels in the log, a large one in shards: of both the past is read. */
+    /**
+ * Reads past versions of both an inline object and a sharded object.
+ */
     @Test
     void thePastIsRead() {
         byte[] small = bytes(5_000);
@@ -305,7 +313,9 @@ class RoundTripIT {
         }
     }
 
-    /** As the operator does it: look first, then go back; what was done is not done twice. */
+    /**
+ * Runs a dry run and then the restore, and checks that repeating it changes nothing.
+ */
     @Test
     void aBucketIsRewound() {
         byte[] small = bytes(5_000);
@@ -327,8 +337,7 @@ class RoundTripIT {
                         "delete rewound/added",
                         "restore rewound/large",
                         "replace rewound/small",
-                        "4 keys looked at: 3 changes planned, 0 made, 0 overtaken by writes,"
-                                + " 0 impossible");
+                        "4 keys scanned: 3 changes planned, 0 made, 0 overtaken by writes, 0 impossible");
         assertThat(list("")).isEqualTo(before);
         assertThat(rewind(0, then, "--json"))
                 .contains("{\"key\":\"rewound/large\",\"action\":\"restore\",\"outcome\":\"made\"}")
@@ -340,15 +349,16 @@ class RoundTripIT {
         assertThat(get("rewound/same", null).asByteArrayUnsafe()).isEqualTo(same);
         assertThat(rewind(0, then))
                 .containsExactly(
-                        "3 keys looked at: 0 changes planned, 0 made, 0 overtaken by writes,"
-                                + " 0 impossible");
+                        "3 keys scanned: 0 changes planned, 0 made, 0 overtaken by writes, 0 impossible");
         assertThat(rewind(1, Instant.parse("2020-01-01T00:00:00Z")))
                 .last()
                 .asString()
-                .contains("the bucket round-trip was created later than that");
+                .contains("the bucket round-trip was created after the requested time");
     }
 
-    /** The lines that it printed, or, when it failed, those of its errors. */
+    /**
+ * Runs {@code bucket rewind} and returns its output lines, or its error lines if it fails.
+ */
     private static List<String> rewind(int exitCode, Instant to, String... options) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
@@ -374,7 +384,9 @@ class RoundTripIT {
         return (exitCode == 0 ? out : err).toString().lines().toList();
     }
 
-    /** The last one. */
+    /**
+ * Returns the log position of a key's last commit.
+ */
     private static LogPosition commitOf(String key) {
         LogPosition[] at = {null};
         EventTail<ObjectCommand> tail =

@@ -37,7 +37,9 @@ import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.ObjectVersion;
 
-/** A bucket that is gone comes back from a copy of the nodes' disks, as what it was. */
+/**
+ * Checks that a deleted bucket is recovered unchanged from a copy of the nodes' disks.
+ */
 final class SalvageScenario {
     private static final String BUCKET = "salvaged";
     private static final int PART = 5 << 20;
@@ -54,11 +56,10 @@ final class SalvageScenario {
     private final Random random = new Random(7);
 
     /**
-     * Of a cluster that runs.
-     *
-     * @param data its folder
-     * @param copy where its disks are copied to
-     */
+ * Creates the scenario for a running cluster.
+ * @param data the cluster's data directory
+ * @param copy the directory to copy its disks to
+ */
     SalvageScenario(Path data, Path copy, S3AsyncClient s3) {
         this.data = data;
         this.copy = copy;
@@ -102,8 +103,7 @@ final class SalvageScenario {
                         data.toString());
         assertThat(said)
                 .contains(
-                        "%d versions of %d objects are back"
-                                .formatted(3 + SMALL_OBJECTS, 2 + SMALL_OBJECTS));
+                        "%d versions of %d objects recovered".formatted(3 + SMALL_OBJECTS, 2 + SMALL_OBJECTS));
         for (int i = 0; i < SMALL_OBJECTS; i++) {
             ResponseBytes<GetObjectResponse> back = get(i + "", null);
             assertThat(back.asByteArrayUnsafe()).as("%d", i).isEqualTo(small.get(i));
@@ -123,7 +123,9 @@ final class SalvageScenario {
         assertThat(get("twice", behind.versionId()).asByteArrayUnsafe()).isEqualTo(old);
     }
 
-    /** Of every size that stays in the log. */
+    /**
+ * Writes objects across the whole range of inline sizes.
+ */
     private List<byte[]> putSmall() {
         List<byte[]> bodies = new ArrayList<>();
         List<CompletableFuture<?>> puts = new ArrayList<>();
@@ -157,7 +159,7 @@ final class SalvageScenario {
         byte[] body = bytes(PART + SMALL);
         String upload = s3.createMultipartUpload(b -> b.bucket(BUCKET).key(key)).join().uploadId();
         List<CompletedPart> parts =
-                Stream.of(2, 1) // the order in which they are sent says nothing
+                Stream.of(2, 1) // The upload order must not matter.
                         .map(number -> {
                             int from = (number - 1) * PART;
                             int to = Math.min(body.length, number * PART);
@@ -185,7 +187,9 @@ final class SalvageScenario {
         return body;
     }
 
-    /** Until each node that copies the log has all of these events. */
+    /**
+ * Waits until every node that keeps a log copy has all the commit events.
+ */
     private void awaitInLogCopies(int count) {
         await().atMost(Duration.ofSeconds(30))
                 .untilAsserted(() -> {
@@ -224,7 +228,9 @@ final class SalvageScenario {
                 && committed.version().body() instanceof Inline;
     }
 
-    /** As a power cut would leave them. */
+    /**
+ * Copies the disks while the nodes run, which gives the state after a power cut.
+ */
     private void copyDisks() throws IOException {
         Path nodes = data.resolve("nodes");
         try (Stream<Path> tree = Files.walk(nodes)) {

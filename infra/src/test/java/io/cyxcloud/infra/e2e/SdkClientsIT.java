@@ -35,7 +35,9 @@ import software.amazon.awssdk.services.s3.model.TargetGrant;
 import software.amazon.awssdk.services.s3.model.Type;
 import software.amazon.awssdk.transfer.s3.S3TransferManager;
 
-/** The SDK's CRT client, and its transfer manager with a real source tree: this project's. */
+/**
+ * Tests S3 features through the AWS SDK, including its CRT client and its transfer manager, which uploads this project's source tree.
+ */
 class SdkClientsIT {
     private static final String BUCKET = "sdk";
 
@@ -286,7 +288,9 @@ class SdkClientsIT {
         new TransferScenario(folder.resolve("data"), folder.resolve("transfer"), "files").run();
     }
 
-    /** -Dfuzz=100000 for many, -Dseed=N for those from there on. */
+    /**
+ * Use -Dfuzz=100000 for more requests and -Dseed=N to set the first seed.
+ */
     @Test
     void whateverIsSentIsAnsweredOrRefused() throws Exception {
         new HostileClients(cluster, vitals(), netty)
@@ -298,7 +302,9 @@ class SdkClientsIT {
         new MinioScenario(cluster.endpoint(), cluster.credentials().resolveCredentials()).run();
     }
 
-    /** -Dcrowd=1000 to measure for longer. */
+    /**
+ * Use -Dcrowd=1000 to measure for longer.
+ */
     @Test
     void idleAndSlowConnectionsAndFloodsLeaveNothingBehind() throws Exception {
         try (var crowd = new CrowdedGateway(cluster, vitals(), netty, "crowded")) {

@@ -30,7 +30,9 @@ import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
 import software.amazon.awssdk.services.s3.model.ServerSideEncryptionRule;
 import software.amazon.awssdk.services.s3.presigner.S3Presigner;
 
-/** Settings of a bucket and attributes of objects as an SDK sees them, and CORS as a browser. */
+/**
+ * Tests bucket settings and object attributes through the SDK, and CORS as a browser uses it.
+ */
 final class SettingsScenario {
     private static final String PAGE = "https://app.example.com";
 
@@ -87,7 +89,9 @@ final class SettingsScenario {
                                 .join());
     }
 
-    /** What is off is told so, may be said to be off, and cannot be switched on. */
+    /**
+ * Checks that unsupported features are reported as disabled, can be set to disabled, and cannot be enabled.
+ */
     void whatIsOff() {
         assertThat(s3.getBucketRequestPayment(b -> b.bucket(bucket)).join().payer())
                 .isEqualTo(Payer.BUCKET_OWNER);
@@ -111,7 +115,9 @@ final class SettingsScenario {
                 .join();
     }
 
-    /** As a browser asks: the bucket is in the host's name. */
+    /**
+ * Requests website pages as a browser does, with the bucket in the host name.
+ */
     void website(URI endpoint) throws IOException {
         s3.putBucketWebsite(b ->
                         b.bucket(bucket)
@@ -204,7 +210,7 @@ final class SettingsScenario {
             assertThat(preflight(browser, object, "DELETE").statusCode()).isEqualTo(403);
 
             URI signed = signed(endpoint, credentials, "page");
-            HttpResponse<String> missing = get(browser, signed); // a page is to see errors, too
+            HttpResponse<String> missing = get(browser, signed); // Error responses need CORS headers too.
             assertThat(missing.statusCode()).isEqualTo(404);
             assertThat(header(missing, "Access-Control-Allow-Origin")).isEqualTo(PAGE);
             s3.putObject(b -> b.bucket(bucket).key("page"), AsyncRequestBody.fromString("hello"))
@@ -256,7 +262,7 @@ final class SettingsScenario {
     private void twoParts(String key) {
         String id = s3.createMultipartUpload(b -> b.bucket(bucket).key(key)).join().uploadId();
         List<CompletedPart> done =
-                List.of(part(key, id, 1, 5 << 20), part(key, id, 2, 3)); // the last may be small
+                List.of(part(key, id, 1, 5 << 20), part(key, id, 2, 3)); // The last part may be small.
         s3.completeMultipartUpload(b ->
                         b.bucket(bucket).key(key).uploadId(id).multipartUpload(m -> m.parts(done)))
                 .join();

@@ -9,7 +9,9 @@ import java.nio.charset.StandardCharsets;
 final class Shell {
     private Shell() {}
 
-    /** Runs a command to its end, and fails the test with its output unless it succeeds. */
+    /**
+ * Runs a command to completion, and fails the test with its output if it does not succeed.
+ */
     static void run(String... command) throws IOException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

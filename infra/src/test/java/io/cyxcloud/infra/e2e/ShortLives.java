@@ -7,8 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Java flags of processes that live for a minute. The optimising compiler would take half of their
- * CPU time and never pay it back, so it gets the kernels alone, which crawl without it.
+ * JVM flags for processes that live for about a minute. The optimizing compiler would use half of their CPU time without paying it back, so it compiles only the SIMD kernels, which are very slow without it.
  */
 final class ShortLives {
     static final List<String> FLAGS =
@@ -16,7 +15,9 @@ final class ShortLives {
 
     private ShortLives() {}
 
-    /** With the role's own, and more. */
+    /**
+ * Returns the role's flags, these flags and any additional ones.
+ */
     static List<String> flags(RoleKind role, String... more) {
         return Stream.of(role.javaFlags(), FLAGS, List.of(more)).flatMap(List::stream).toList();
     }

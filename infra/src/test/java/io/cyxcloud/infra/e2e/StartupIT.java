@@ -12,7 +12,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code cyxcloud dev} waits while startup progresses, and no way of stopping leaves a child. */
+/**
+ * Checks that {@code cyxcloud dev} waits as long as startup makes progress and never leaves a child process behind.
+ */
 @Tag("faults")
 @SuppressWarnings("NullAway.Init") // JUnit sets the directory
 class StartupIT {
@@ -22,7 +24,7 @@ class StartupIT {
     void aSlowBrokerIsAwaitedAndSigtermStopsTheRestOfTheStartup() throws IOException {
         try (DevProcess dev = start("kafka.waitMax=8s")) {
             ProcessHandle broker = dev.awaitBroker();
-            for (int pauses = 0; pauses < 3; pauses++) { // together longer than kafka.waitMax
+            for (int pauses = 0; pauses < 3; pauses++) { // The pauses add up to more than kafka.waitMax.
                 String before = ProcessWork.describe(broker);
                 await().atMost(DevProcess.WAIT_MAX)
                         .until(() -> !ProcessWork.describe(broker).equals(before));
@@ -62,7 +64,7 @@ class StartupIT {
         Files.writeString(Files.createDirectory(directory.resolve("data")).resolve("broker"), "");
         try (DevProcess dev = start("kafka.waitMax=1h", "dev.restart=false")) {
             assertThat(dev.awaitExitCode()).isOne();
-            assertThat(dev.output()).containsPattern("broker does not start: .*cannot be written");
+            assertThat(dev.output()).containsPattern("broker failed to start: .*cannot write to the broker directory");
         }
     }
 

@@ -23,7 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** State comes from the log: without any state store, the same listing and the same bytes. */
+/**
+ * Checks that the state stores are rebuilt from the log, with the same listings and the same bytes.
+ */
 class StateLossIT {
     @Test
     void stateStoresAreRebuiltFromTheLog(@TempDir Path folder) throws Exception {
@@ -74,7 +76,9 @@ class StateLossIT {
         }
     }
 
-    /** As the operator would: take the digests of the live stores, replay to their positions. */
+    /**
+ * Takes the digests of the live stores and replays the log to their positions, as an operator would.
+ */
     private static void aReplayComesToTheSameState(Path data, Path folder) throws IOException {
         Path digests = folder.resolve("digests.json");
         StringWriter live = new StringWriter();
@@ -110,7 +114,9 @@ class StateLossIT {
         return said.toString();
     }
 
-    /** Of chunks nothing is known here: nodes may have spoken of them later. */
+    /**
+ * Chunk digests are not compared, because node acknowledgements may have arrived later.
+ */
     private static void aReplayToATimeComesToTheStateOfThatTime(
             Path data, Path folder, Instant then, String digestsThen) throws IOException {
         String replayed =
@@ -126,7 +132,9 @@ class StateLossIT {
         assertThat(ofCommands(replayed)).hasSize(6).isEqualTo(ofCommands(digestsThen));
     }
 
-    /** The digests of what commands alone decide: all but chunks. */
+    /**
+ * Returns the digests of the tables that depend only on commands, which is all except chunks.
+ */
     private static List<JsonNode> ofCommands(String digests) throws IOException {
         List<JsonNode> found = new ArrayList<>();
         for (JsonNode digest : new ObjectMapper().readTree(digests)) {

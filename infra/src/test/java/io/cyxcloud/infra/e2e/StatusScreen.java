@@ -12,20 +12,21 @@ import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine;
 
-/** What {@code cyxcloud status} says of a cluster. */
+/**
+ * Runs {@code cyxcloud status} against a test cluster.
+ */
 final class StatusScreen {
     private static final List<String> STATES = List.of("healthy", "degraded", "unavailable");
 
     private final Path data;
 
-    /**
-     * @param data the cluster's folder
-     */
     StatusScreen(Path data) {
         this.data = data;
     }
 
-    /** The JSON, whose state goes with the exit status. */
+    /**
+ * Returns the JSON status, and asserts that the exit code matches its state.
+ */
     JsonNode look() throws JsonProcessingException {
         StringWriter out = new StringWriter();
         CommandLine line = CyxCloud.commandLine();

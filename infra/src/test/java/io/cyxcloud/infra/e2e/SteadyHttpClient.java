@@ -5,10 +5,7 @@ import software.amazon.awssdk.http.async.AsyncExecuteRequest;
 import software.amazon.awssdk.http.async.SdkAsyncHttpClient;
 
 /**
- * The AWS SDK's HTTP client, for tests that do not retry. After an error answer the SDK aborts the
- * exchange from another thread, and so closes a connection that may be the next request's by then:
- * about one in a thousand refusals fails another request. Here an abort does not reach the client;
- * an exchange that hangs ends by its read timeout.
+ * Wraps the AWS SDK's HTTP client for tests that do not retry. After an error response, the SDK aborts the exchange from another thread, which can close a connection that the next request is already using. About one rejection in a thousand then fails an unrelated request. This wrapper ignores aborts; a hung exchange ends with its read timeout.
  */
 record SteadyHttpClient(SdkAsyncHttpClient client) implements SdkAsyncHttpClient {
 

@@ -27,18 +27,19 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 
 /**
- * A whole cluster for tests, on free ports: a real broker in a process of its own, 14 storage
- * nodes, metadata, repair and a gateway in this process. What it stores is in the folder: start
- * another one there after {@link #close} to restart it. With {@code -Pcontainers} all of it is in a
- * container, and tests that stop parts of it are skipped.
+ * A complete cluster for tests, on free ports. A real broker runs in a child process; 14 storage nodes, metadata, repair and a gateway run in this process. To restart it, {@link #close} it and start another one in the same directory. With {@code -Pcontainers} the whole cluster runs in a container, and tests that stop individual roles are skipped.
  */
 public final class TestCluster implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TestCluster.class);
 
-    /** A lone metadata process that was killed takes half a minute to tell of nodes again. */
+    /**
+ * After a kill, a single metadata process takes half a minute to publish membership again.
+ */
     private static final Duration MEMBERSHIP_MAX = Duration.ofSeconds(90);
 
-    /** Of the clients of all tests: one of their own takes two seconds to stop. */
+    /**
+ * Shared by all test clients, because a separate event loop group takes two seconds to stop.
+ */
     private static final SdkEventLoopGroup CLIENT_LOOPS = SdkEventLoopGroup.builder().build();
 
     private final DevCluster cluster;
@@ -51,7 +52,9 @@ public final class TestCluster implements AutoCloseable {
         this.view = new ClusterView(KafkaAccess.of(cluster.ports().bootstrapServers()));
     }
 
-    /** Starts a cluster, and returns when it takes objects. */
+    /**
+ * Starts a cluster and returns once it accepts writes.
+ */
     public static TestCluster start(Path folder, String... settings) throws Exception {
         List<String> flags =
                 new ArrayList<>(
@@ -64,14 +67,14 @@ public final class TestCluster implements AutoCloseable {
                                 "dev.nodePort=0",
                                 "console.port=0",
                                 "dev.console=false",
-                                // of the broker, which ends before more would pay
+                                // The broker does not live long enough for optimizing compilation to pay off.
                                 "dev.javaFlags=-XX:TieredStopAtLevel=1",
                                 "dev.nodeCapacity=4GiB",
                                 "ingest.bytesInFlightMax=64MiB"));
         flags.addAll(List.of(settings));
         DevCluster cluster = DevCluster.prepare(new ConfigLoader().flags(flags), LOG::warn);
         if (DevContainer.isWanted()) {
-            cluster.close(); // what it settled is in the folder
+            cluster.close(); // The assigned ports are saved in the directory.
             return new TestCluster(cluster, DevContainer.start(folder, flags));
         }
         try {
@@ -83,9 +86,11 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** The cluster itself: stop and start roles by name, find folders. */
+    /**
+ * Returns the underlying cluster, for stopping and starting roles and finding their directories.
+ */
     public DevCluster roles() {
-        assumeTrue(container == null, "roles in a container are out of reach");
+        assumeTrue(container == null, "roles in a container cannot be controlled");
         return cluster;
     }
 
@@ -99,12 +104,16 @@ public final class TestCluster implements AutoCloseable {
                         cluster.credentials().accessKey(), cluster.credentials().secret()));
     }
 
-    /** A client of the AWS SDK on Netty, path style; the caller closes it. */
+    /**
+ * Returns a path-style AWS SDK client on Netty. The caller must close it.
+ */
     public S3AsyncClient client() {
         return client(endpoint());
     }
 
-    /** Of a gateway at another address. */
+    /**
+ * Returns a client for a gateway at another address.
+ */
     public S3AsyncClient client(URI at) {
         return S3AsyncClient.builder()
                 .httpClientBuilder(httpClient())
@@ -115,12 +124,16 @@ public final class TestCluster implements AutoCloseable {
                 .build();
     }
 
-    /** What clients of the AWS SDK speak HTTP with. */
+    /**
+ * Returns the HTTP client builder for AWS SDK clients.
+ */
     static NettyNioAsyncHttpClient.Builder httpClient() {
         return NettyNioAsyncHttpClient.builder().eventLoopGroup(CLIENT_LOOPS);
     }
 
-    /** Whether anything does, on loopback. */
+    /**
+ * Returns whether a loopback port accepts connections.
+ */
     static boolean listens(int port) {
         try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
             return true;
@@ -129,12 +142,16 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** Node ids: dc1-n1 and so on. */
+    /**
+ * Returns the node ids, such as dc1-n1.
+ */
     public List<String> nodeNames() {
         return cluster.nodeNames();
     }
 
-    /** Stops a node and does not wait until the others notice. */
+    /**
+ * Stops a node without waiting for the cluster to detect it.
+ */
     public void stopNode(String name) throws Exception {
         roles().stop(name);
     }
@@ -143,7 +160,9 @@ public final class TestCluster implements AutoCloseable {
         roles().start(name);
     }
 
-    /** Waits until the cluster map has exactly so many healthy nodes. */
+    /**
+ * Waits until the cluster map has exactly {@code count} healthy nodes.
+ */
     public void awaitHealthy(int count) {
         Awaitility.await("healthy nodes")
                 .atMost(MEMBERSHIP_MAX)

@@ -12,7 +12,9 @@ import software.amazon.awssdk.core.async.AsyncRequestBody;
 import software.amazon.awssdk.core.async.AsyncResponseTransformer;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 
-/** Each request has one trace, with what gateway, metadata and nodes did for it. */
+/**
+ * Checks that each request has one trace with spans from the gateway, metadata and the nodes.
+ */
 final class TraceScenario {
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final String KEY = "traced";

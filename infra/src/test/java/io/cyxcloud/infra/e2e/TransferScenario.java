@@ -7,7 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/** Files go into a bucket and come back, as a person copies them. */
+/**
+ * Copies files to and from a bucket with the CLI.
+ */
 final class TransferScenario {
     private static final int IN_PARTS = 40_000_000;
 
@@ -16,9 +18,10 @@ final class TransferScenario {
     private final String bucket;
 
     /**
-     * @param folder a new one
-     * @param bucket of that name there is none
-     */
+ * Creates the scenario.
+ * @param folder a new directory
+ * @param bucket the name of a bucket that does not exist yet
+ */
     TransferScenario(Path data, Path folder, String bucket) {
         this.data = data.toString();
         this.folder = folder;
@@ -42,14 +45,14 @@ final class TransferScenario {
         assertThat(said("mirror", there, back.toString())).contains("3 of 3 files copied");
         assertThat(back.resolve("large")).hasSameBinaryContentAs(tree.resolve("large"));
         assertThat(back.resolve("a b/\u00e4")).hasSameBinaryContentAs(tree.resolve("a b/\u00e4"));
-        assertThat(said("mirror", there, back.toString())).contains("0 of 0", "3 were the same");
+        assertThat(said("mirror", there, back.toString())).contains("0 of 0", "3 unchanged");
 
         write(back.resolve("a b/new"), 10);
         Files.delete(back.resolve("large"));
         assertThat(said("mirror", "--delete", "--dry-run", back.toString(), there).lines())
                 .containsExactly("copy a b/new", "delete large");
         assertThat(said("mirror", "--delete", back.toString(), there))
-                .contains("1 of 1 files copied", "2 were the same, 1 deleted");
+                .contains("1 of 1 files copied", "2 unchanged, 1 deleted");
         assertThat(said("cp", "-r", there, bucket + "/again")).contains("3 of 3 files copied");
 
         directly(back, there);
@@ -57,14 +60,16 @@ final class TransferScenario {
         assertThat(said("rm", "-r", there)).contains("3 deleted");
         assertThat(said("ls", "-r", there)).isEmpty();
         assertThat(Commands.said(1, "mirror", "--delete", there, back.toString(), "--data", data))
-                .contains("would be emptied");
+                .contains("refusing to delete everything");
         assertThat(back.resolve("a b/new")).exists();
     }
 
-    /** Without the cluster's gateway. */
+    /**
+ * Uses {@code --direct}, which bypasses the cluster's gateway.
+ */
     private void directly(Path tree, String there) throws IOException {
         write(tree.resolve("direct"), 3_000_000);
-        assertThat(said("mirror", tree.toString(), there, "--direct")).contains("1 of 1", "3 were");
+        assertThat(said("mirror", tree.toString(), there, "--direct")).contains("1 of 1", "3 unchanged");
         Path back = folder.resolve("direct");
         assertThat(said("cp", there + "/direct", back.toString(), "--json"))
                 .contains("\"copied\":1,\"failed\":0,\"bytes\":3000000");

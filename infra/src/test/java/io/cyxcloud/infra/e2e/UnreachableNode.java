@@ -28,15 +28,16 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A node that nobody can connect to, in a process of its own behind an {@link Enclave}, joins a
- * cluster by a relay, gets shards from gateways and gives them back.
+ * A node in a separate process inside a {@link Enclave}, which accepts no inbound connections. It joins a cluster through a relay, stores shards and serves them.
  */
 final class UnreachableNode implements AutoCloseable {
     private static final String ORIGIN = "test";
     private static final NodeId ID = new NodeId("home-n1");
     private static final int SIZE = 300_000;
 
-    /** A gateway tries QUIC for a second before it reaches the node. */
+    /**
+ * A gateway tries QUIC for one second before it reaches the node.
+ */
     private static final int OBJECTS_MAX = 200;
 
     private final TestCluster cluster;
@@ -68,7 +69,7 @@ final class UnreachableNode implements AutoCloseable {
                         .set("node.relays", at.toString(), ORIGIN)
                         .set("node.dataDir", folder.resolve("shards").toString(), ORIGIN)
                         .set("node.capacity", "4GiB", ORIGIN)
-                        // of a loopback interface it has only the addresses of this machine's
+                        // The namespace has no loopback interface of its own.
                         .set("metrics.host", "0.0.0.0", ORIGIN)
                         .toYaml());
         this.process =
@@ -96,7 +97,9 @@ final class UnreachableNode implements AutoCloseable {
                 .issueOnce(new PeerIdentity(role, name), List.of());
     }
 
-    /** Puts objects until it has shards of one, and reads what it has. */
+    /**
+ * Writes objects until the node stores a shard, then verifies its shards.
+ */
     void storeAndServe(Objects objects) throws Exception {
         cluster.awaitHealthy(cluster.nodeNames().size() + 1);
         assertThatThrownBy(
@@ -105,7 +108,7 @@ final class UnreachableNode implements AutoCloseable {
                                 socket.connect(new InetSocketAddress(enclave.address(), 7101), 300);
                             }
                         })
-                .as("nothing comes in")
+                .as("inbound connections are dropped")
                 .isInstanceOf(SocketTimeoutException.class);
 
         try (ShardClient client =
@@ -120,7 +123,7 @@ final class UnreachableNode implements AutoCloseable {
                                 .get(10, TimeUnit.SECONDS)
                                 .shards();
             }
-            assertThat(held).as("its shards of %d objects", count).isNotEmpty();
+            assertThat(held).as("the node's shards of %d objects", count).isNotEmpty();
             for (ShardPage.Entry entry : held) {
                 assertThat(client.verify(ID, at, entry.id()).get(10, TimeUnit.SECONDS))
                         .isEqualTo(entry.stat());

@@ -34,12 +34,18 @@ import software.amazon.awssdk.services.s3.model.Bucket;
 import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
-/** Two users, made by the command line, at the gateway of a whole cluster. */
+/**
+ * Creates two users with the CLI and tests their access through a real gateway.
+ */
 final class UserScenario {
-    /** A gateway knows of a change within two seconds of the command's end. */
+    /**
+ * A gateway applies a change within two seconds after the command returns.
+ */
     private static final Duration TOLD_MAX = Duration.ofSeconds(2);
 
-    /** What a bucket may hold is asked for every two seconds. */
+    /**
+ * Gateways refresh bucket quotas every two seconds.
+ */
     private static final Duration QUOTA_TOLD_MAX = Duration.ofSeconds(5);
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -99,7 +105,9 @@ final class UserScenario {
         isSealed(bob);
     }
 
-    /** One for all of her buckets, then one for a bucket. */
+    /**
+ * Tests a user quota and then a bucket quota.
+ */
     private void quotas(S3AsyncClient hers) {
         assertThat(ok("quota", "alice", "--objects", "1").out()).contains("1 objects");
         full(hers);
@@ -122,14 +130,18 @@ final class UserScenario {
         assertThat(get(hers)).isEqualTo("hers");
     }
 
-    /** Of four bytes; in the place of the one before, so that there is never more than that. */
+    /**
+ * Overwrites the same four-byte object, so that usage never grows.
+ */
     private static PutObjectResponse write(S3AsyncClient hers) {
         return hers.putObject(
                         b -> b.bucket("of-alice").key("k"), AsyncRequestBody.fromString("hers"))
                 .join();
     }
 
-    /** A policy of his, then one of a group that he is in, opens her bucket while it is there. */
+    /**
+ * Checks that a user policy, and then a group policy, grants Bob access to Alice's bucket until it is removed.
+ */
     private void policies(S3AsyncClient his) throws IOException {
         Path file = data.resolveSibling("policy.json");
         Files.writeString(file, READS);
@@ -155,7 +167,9 @@ final class UserScenario {
         failed("A statement needs either", "policy", "set", "bob", "reads", file.toString());
     }
 
-    /** IAM's own client makes a user, opens her bucket to it, and deletes it. */
+    /**
+ * Uses the AWS IAM client to create a user, grant it access to Alice's bucket, and delete it.
+ */
     private void iam(AwsCredentialsProvider rootKey) {
         try (IamClient iam =
                 IamClient.builder()
@@ -194,16 +208,18 @@ final class UserScenario {
                 .untilAsserted(() -> refused("AccessDenied", () -> get(his)));
     }
 
-    /** What the command line says, and the end of a user. */
+    /**
+ * Checks the output of the user commands and deletes a user.
+ */
     private void commands(User alice) throws IOException {
         assertThat(ok("list").out()).contains("alice").contains("bob");
         JsonNode key = JSON.readTree(ok("key", "list", "alice", "--json").out());
         assertThat(key.get("accessKey").asText()).isEqualTo(alice.accessKey());
         assertThat(key.get("status").asText()).isEqualTo("ACTIVE");
-        failed("user alice exists", "create", "alice");
+        failed("user alice already exists", "create", "alice");
         failed("delete them first", "delete", "alice");
         ok("key", "create", "alice");
-        failed("there may be no more", "key", "create", "alice");
+        failed("which is the limit", "key", "create", "alice");
         failed("cyxcloud user list", "key", "create", "carol");
         for (String line : ok("key", "list", "alice", "--json").out().lines().toList()) {
             ok("key", "delete", JSON.readTree(line).get("accessKey").asText());
@@ -284,7 +300,9 @@ final class UserScenario {
                         e -> assertThat(e.awsErrorDetails().errorCode()).isEqualTo(code));
     }
 
-    /** Neither the log of commands and events nor the state store of users has it in the clear. */
+    /**
+ * Checks that the secret appears in plaintext in neither the identity topics nor the identity state store.
+ */
     private void isSealed(User user) throws IOException {
         StringBuilder kept = new StringBuilder();
         try (Stream<Path> files = Files.walk(data)) {

@@ -24,7 +24,9 @@ import software.amazon.awssdk.services.s3.model.ObjectLockRetentionMode;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.Tag;
 
-/** Versions, tags and object lock as an SDK sees them. */
+/**
+ * Tests versioning, tags and object lock through the SDK.
+ */
 final class VersionScenario {
     private final S3AsyncClient s3;
     private final String bucket;
@@ -200,7 +202,9 @@ final class VersionScenario {
                 .join();
     }
 
-    /** Version ids by key, newest first, in pages of two; markers are found by their place. */
+    /**
+ * Returns the version ids by key, newest first, in pages of two. Delete markers come first in each page.
+ */
     private List<String> listed() {
         List<String> ids = new ArrayList<>();
         ListObjectVersionsResponse page = page(null, null);

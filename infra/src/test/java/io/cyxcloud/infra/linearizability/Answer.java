@@ -1,15 +1,23 @@
 package io.cyxcloud.infra.linearizability;
 
-/** What the client was told. */
+/**
+ * The result that a client observed for a call.
+ */
 public sealed interface Answer {
     record Done() implements Answer {}
 
-    /** The condition does not hold. */
+    /**
+ * The call's precondition failed.
+ */
     record Refused() implements Answer {}
 
-    /** Of a read; {@link Register#ABSENT} when there is nothing. */
+    /**
+ * The value that a read returned, or {@link Register#ABSENT} if the key did not exist.
+ */
     record Saw(int value) implements Answer {}
 
-    /** Nothing certain: it may take effect later, or never. */
+    /**
+ * The outcome is unknown: the call may take effect later or never.
+ */
     record Unknown() implements Answer {}
 }

@@ -1,27 +1,34 @@
 package io.cyxcloud.infra.linearizability;
 
 /**
- * What a client asked of one key. Values are named by numbers, a new one for each write; {@link
- * Register#ABSENT} is no value.
+ * A client's call on one key. Each write uses a new number as its value, and {@link Register#ABSENT} means no value.
  */
 public sealed interface Call {
-    /** Writes, whatever is there. */
+    /**
+ * An unconditional write.
+ */
     record Put(int value) implements Call {}
 
-    /** {@code If-None-Match: *}. */
+    /**
+ * A write with {@code If-None-Match: *}.
+ */
     record Create(int value) implements Call {}
 
-    /** {@code If-Match}. */
+    /**
+ * A write with {@code If-Match}.
+ */
     record Replace(int expected, int value) implements Call {
         public Replace {
             if (expected == Register.ABSENT) {
-                throw new IllegalArgumentException("If-Match names a value");
+                throw new IllegalArgumentException("If-Match requires an existing value");
             }
         }
     }
 
     record Delete() implements Call {}
 
-    /** A GET, or what a listing says of the key. */
+    /**
+ * A GET, or the key's entry in a listing.
+ */
     record Read() implements Call {}
 }

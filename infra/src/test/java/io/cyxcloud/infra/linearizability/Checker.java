@@ -16,25 +16,22 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells whether a history of one key is linearizable: whether its operations can be put into one
- * order, each between its start and its end, in which every answer is that of {@link Register}.
- *
- * <p>The search is that of Wing and Gong (1993) with Lowe's memory of configurations (2017): what
- * was done, and the value that it led to, is looked at once. It stays small by five observations.
- *
+ * Checks whether the history of one key is linearizable: whether its operations can be ordered, each between its start and end, so that every result matches {@link Register}.
+ * 
+ * <p>The search is that of Wing and Gong (1993) with Lowe's memoization of configurations (2017): each combination of applied operations and resulting value is visited once. Five observations keep the search small.
+ * 
  * <ul>
- *   <li>A read or a refused call that may come next and is answered rightly comes next: whatever
- *       order has it later is as good with it here. So only writes branch.
- *   <li>Of an operation of unknown outcome only the effect counts, and it can wait until the next
- *       operation needs that effect. Without such a one it need not come at all.
- *   <li>Values that no answer and no condition names are as good as one another. Then operations of
- *       unknown outcome with the same effect are, too, and come in the order of their starts.
- *   <li>An operation of unknown outcome whose value somebody saw was done by then: it is known.
- *   <li>What led to the same with fewer operations of unknown outcome leaves more of them.
+ * <li>A read or rejected call that may come next and matches the current value is applied immediately, because any order that applies it later is equivalent. Only writes branch.
+ * <li>An operation with unknown outcome matters only through its effect, so it is deferred until another operation needs that effect. If none does, it is never applied.
+ * <li>Values that no result or condition refers to are interchangeable. Unknown operations with the same effect are then interchangeable too, and are applied in start order.
+ * <li>If a client observed the value of an unknown operation, that operation had completed by then and is treated as known.
+ * <li>A configuration reached with fewer unknown operations dominates the same one reached with more.
  * </ul>
  */
 public final class Checker {
-    /** Written by somebody, and named by nobody. */
+    /**
+ * Stands for every value that was written but that no result or condition refers to.
+ */
     private static final int UNNAMED = Integer.MIN_VALUE;
 
     private final Operation[] known;
@@ -59,15 +56,16 @@ public final class Checker {
         unknown = byEffect.values().stream().map(Checker::inOrder).toArray(Operation[][]::new);
     }
 
-    /** Whether a history that begins without a value is linearizable. */
+    /**
+ * Returns whether a history that starts with an absent key is linearizable.
+ */
     public static boolean isLinearizable(Collection<Operation> history) {
         return new Checker(history).search(List.of(Register.ABSENT));
     }
 
     /**
-     * The shortest stretch of a history that is not linearizable by itself, whatever value the key
-     * had before: from the latest possible start to the earliest possible end. Sorted by start.
-     */
+ * Returns the shortest window of a history that is not linearizable for any initial value, from the latest possible start to the earliest possible end. The result is sorted by start time.
+ */
     public static List<Operation> shortestAnomaly(Collection<Operation> history) {
         Set<Integer> values = new TreeSet<>(List.of(Register.ABSENT));
         history.forEach(one -> Register.written(one.call()).ifPresent(values::add));
@@ -91,7 +89,9 @@ public final class Checker {
         return stretch.stream().sorted(Comparator.comparingLong(Operation::startNs)).toList();
     }
 
-    /** What had begun by then; what had not ended, or not well, is unknown. */
+    /**
+ * Returns the history as of a time. Operations that had started but not completed become unknown.
+ */
     private static List<Operation> endedBy(List<Operation> history, long ns) {
         return history.stream()
                 .filter(one -> one.startNs() <= ns)
@@ -115,7 +115,9 @@ public final class Checker {
         boolean holds(int count);
     }
 
-    /** The smallest of 1 to {@code max} for which it holds; it holds from there on. */
+    /**
+ * Returns the smallest count from 1 to {@code max} that satisfies a monotonic condition.
+ */
     private static int firstTrue(int max, Condition condition) {
         int low = 1;
         int high = max;
@@ -193,10 +195,9 @@ public final class Checker {
     }
 
     /**
-     * Does what is next and changes nothing.
-     *
-     * @return the end that comes first of what is left: what starts later cannot come next
-     */
+ * Applies all read-only operations that may come next.
+ * @return the earliest end among the remaining operations; an operation that starts later cannot come next
+ */
     private long settle(Configuration here) {
         while (true) {
             long firstEndNs = firstEndNs(here);
@@ -229,7 +230,9 @@ public final class Checker {
         return index < known.length && known[index].startNs() <= firstEndNs;
     }
 
-    /** Adds what may come next, the likeliest last: what is certain and ends first. */
+    /**
+ * Pushes the possible successors, with the most likely last: the known operation that ends first.
+ */
     private void branch(Configuration here, long firstEndNs, List<Configuration> open) {
         for (int effect = 0; effect < unknown.length; effect++) {
             Operation next = nextUnknown(here, effect, firstEndNs);
@@ -260,7 +263,9 @@ public final class Checker {
                 : null;
     }
 
-    /** Whether some operation could come next with this value that cannot without. */
+    /**
+ * Returns whether this value enables a next operation that the current value does not.
+ */
     private boolean isNeeded(int value, Configuration here, long firstEndNs) {
         for (int i = here.firstOpen(); mayBeNext(i, firstEndNs); i++) {
             if (!here.isDone(i)

@@ -4,14 +4,12 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a search is: which operations are done, and the value they led to. Mutable until it is
- * put into a set. Operations of known outcome have numbers by their start, so that what is done is
- * all up to some number and a few behind it.
+ * A state of the search: the applied operations and the resulting value. It must not be modified after it is added to a set. Known operations are indexed by start time, so the applied ones form a prefix plus a few later indexes.
  */
 final class Configuration {
     private final int knownCount;
     private final int[] tried;
-    private final BitSet done; // from firstOpen on: bit 0 is firstOpen's
+    private final BitSet done; // Bit i stands for operation firstOpen + i.
     private final int value;
     private int firstOpen;
 
@@ -31,7 +29,9 @@ final class Configuration {
         return value;
     }
 
-    /** The first that is not done; all are when it is their number. */
+    /**
+ * Returns the index of the first unapplied operation, or the operation count if all are applied.
+ */
     int firstOpen() {
         return firstOpen;
     }
@@ -40,12 +40,16 @@ final class Configuration {
         return index < firstOpen || done.get(index - firstOpen);
     }
 
-    /** How many of unknown outcome with this effect are done. */
+    /**
+ * Returns how many unknown operations with this effect have been applied.
+ */
     int tried(int effect) {
         return tried[effect];
     }
 
-    /** One that changes nothing. */
+    /**
+ * Marks an operation as applied without changing the value.
+ */
     void settle(int index) {
         done.set(index - firstOpen);
         int ahead = Math.min(done.nextClearBit(0), knownCount - firstOpen);
@@ -73,7 +77,9 @@ final class Configuration {
         return new Configuration(knownCount, newTried, (BitSet) done.clone(), newValue, firstOpen);
     }
 
-    /** Whether it used no more operations of unknown outcome than the other. */
+    /**
+ * Returns whether this configuration used no more unknown operations of any effect than the other.
+ */
     boolean isFrugalAs(Configuration other) {
         for (int effect = 0; effect < tried.length; effect++) {
             if (tried[effect] > other.tried[effect]) {
@@ -83,7 +89,9 @@ final class Configuration {
         return true;
     }
 
-    /** Whether they are the same but for the operations of unknown outcome. */
+    /**
+ * Compares configurations, ignoring the unknown operations that they used.
+ */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Configuration that

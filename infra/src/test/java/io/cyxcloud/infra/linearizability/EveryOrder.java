@@ -3,7 +3,9 @@ package io.cyxcloud.infra.linearizability;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What {@link Checker} tells, found by trying every order: for histories of a few operations. */
+/**
+ * A reference implementation of {@link Checker} that tries every order. Only for short histories.
+ */
 final class EveryOrder {
     private EveryOrder() {}
 

@@ -13,7 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Histories by hand and by chance. */
+/**
+ * Builds hand-written and random histories.
+ */
 final class Histories {
     private static final int CLIENT = 1;
 
@@ -48,10 +50,8 @@ final class Histories {
     }
 
     /**
-     * What a register that does one thing at a time would answer, with about so many clients at
-     * once. An operation is done at some moment within its interval; of one in twenty the answer is
-     * lost, and of those one in two is not done at all.
-     */
+ * Generates a linearizable history with about {@code clients} concurrent operations. Each operation takes effect at some point in its interval. One in twenty loses its response, and half of those never take effect.
+ */
     static List<Operation> random(Random random, int count, int clients) {
         List<Operation> history = new ArrayList<>();
         int value = Register.ABSENT;
@@ -80,7 +80,9 @@ final class Histories {
         return history;
     }
 
-    /** The same with one answer changed, which may do no harm. */
+    /**
+ * Returns the history with one result changed. It may still be linearizable.
+ */
     static List<Operation> spoiled(Random random, List<Operation> history) {
         List<Operation> spoiled = new ArrayList<>(history);
         int index = random.nextInt(spoiled.size());

@@ -1,11 +1,10 @@
 package io.cyxcloud.infra.linearizability;
 
 /**
- * A call and its answer.
- *
- * @param client who called; one call of a client at a time
- * @param startNs before the call was sent
- * @param endNs after the answer came; {@link #NEVER} when it is unknown
+ * A call and its result.
+ * @param client the caller, which makes one call at a time
+ * @param startNs time before the call was sent
+ * @param endNs time after the response arrived; {@link #NEVER} if the outcome is unknown
  */
 public record Operation(int client, long startNs, long endNs, Call call, Answer answer) {
     public static final long NEVER = Long.MAX_VALUE;
@@ -26,7 +25,9 @@ public record Operation(int client, long startNs, long endNs, Call call, Answer 
         return answer instanceof Answer.Unknown;
     }
 
-    /** Whatever the value is. */
+    /**
+ * Returns whether the operation leaves every value unchanged.
+ */
     boolean changesNothing() {
         return call instanceof Call.Read || answer instanceof Answer.Refused;
     }

@@ -7,13 +7,17 @@ import io.cyxcloud.infra.linearizability.Call.Read;
 import io.cyxcloud.infra.linearizability.Call.Replace;
 import java.util.OptionalInt;
 
-/** One key of an object store that does one thing at a time. */
+/**
+ * The sequential specification of one key of an object store.
+ */
 public final class Register {
     public static final int ABSENT = 0;
 
     private Register() {}
 
-    /** What the key has after the call. */
+    /**
+ * Returns the key's value after the call.
+ */
     static int after(int value, Call call) {
         return switch (call) {
             case Put put -> put.value();
@@ -24,7 +28,9 @@ public final class Register {
         };
     }
 
-    /** The value that the call may write. */
+    /**
+ * Returns the value that the call may write.
+ */
     public static OptionalInt written(Call call) {
         return switch (call) {
             case Put put -> OptionalInt.of(put.value());
@@ -34,7 +40,9 @@ public final class Register {
         };
     }
 
-    /** Whether the answer is right when the key has this value before the call. */
+    /**
+ * Returns whether a result is correct if the key has this value before the call.
+ */
     static boolean isAnswered(int value, Call call, Answer answer) {
         return switch (answer) {
             case Answer.Unknown _ -> true;

@@ -5,15 +5,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What a search has looked at. */
+/**
+ * The configurations that a search has visited.
+ */
 final class SeenConfigurations {
-    /** Some 200 bytes each. Ten clients that write one key all the time make some ten a write. */
+    /**
+ * Each takes about 200 bytes. Ten clients that continuously write one key produce about ten per write.
+ */
     private static final int COUNT_MAX = 2_000_000;
 
     private final Map<Configuration, List<Configuration>> seen = new HashMap<>();
     private int count;
 
-    /** False when it is no better than one seen before. */
+    /**
+ * Adds a configuration. Returns false if one that was already visited dominates it.
+ */
     boolean add(Configuration one) {
         List<Configuration> alike = seen.computeIfAbsent(one, _ -> new ArrayList<>(1));
         for (Configuration other : alike) {
@@ -24,7 +30,7 @@ final class SeenConfigurations {
         alike.removeIf(one::isFrugalAs);
         alike.add(one);
         if (++count > COUNT_MAX) {
-            throw new IllegalStateException(COUNT_MAX + " configurations do not tell");
+            throw new IllegalStateException("search is inconclusive after " + COUNT_MAX + " configurations");
         }
         return true;
     }

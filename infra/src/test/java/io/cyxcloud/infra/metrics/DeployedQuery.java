@@ -15,11 +15,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A query of the dashboards and alerts in {@code deploy/}.
- *
- * @param origin panel or alert
- * @param expression in PromQL
- * @param texts that show its labels
+ * A query used by a dashboard or alert in {@code deploy/}.
+ * @param origin the panel or alert name
+ * @param expression the PromQL expression
+ * @param texts the legend or annotation templates that refer to its labels
  */
 public record DeployedQuery(String origin, String expression, String texts) {
     public static final Path FOLDER = Path.of("deploy");
@@ -34,7 +33,9 @@ public record DeployedQuery(String origin, String expression, String texts) {
     private static final Pattern SHOWN =
             Pattern.compile("\\{\\{\\s*(?:\\$labels\\.)?(\\w+)\\s*\\}\\}");
 
-    /** All there are. */
+    /**
+ * Loads the queries of all dashboards and alerts.
+ */
     public static List<DeployedQuery> all() throws IOException {
         List<DeployedQuery> queries = new ArrayList<>();
         try (Stream<Path> boards = Files.list(FOLDER.resolve("grafana"))) {
@@ -65,7 +66,9 @@ public record DeployedQuery(String origin, String expression, String texts) {
         return queries;
     }
 
-    /** Metrics and labels that it names and a cluster does not have. */
+    /**
+ * Returns the metrics and labels that the query uses but the exposition lacks.
+ */
     public List<String> unknownNames(Exposition told) {
         List<String> unknown = new ArrayList<>();
         Set<String> known = new HashSet<>(ADDED);
@@ -100,7 +103,9 @@ public record DeployedQuery(String origin, String expression, String texts) {
         return unknown;
     }
 
-    /** Values of labels that it asks for and that no series has. */
+    /**
+ * Returns the label values that the query selects but no series has.
+ */
     List<String> unknownValues(Exposition told) {
         List<String> unknown = new ArrayList<>();
         Matcher selector = SELECTOR.matcher(expression);

@@ -24,7 +24,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
-/** What dashboards and alerts ask for exists; that clusters tell it is in {@code RoundTripIT}. */
+/**
+ * Checks that dashboards and alerts use existing label values. {@code RoundTripIT} checks that a real cluster exports the metrics.
+ */
 class DeployedQueryTest {
     @Test
     void everyValueThatIsAskedForIsOneThatMetersHave() throws IOException {

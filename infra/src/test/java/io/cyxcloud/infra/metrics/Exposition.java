@@ -7,14 +7,18 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What a process tells: the series' names, and which labels they have with which values. */
+/**
+ * The metric names, labels and label values that a process exports.
+ */
 public final class Exposition {
     private static final Pattern SAMPLE = Pattern.compile("(\\w+)(?:\\{(.*)\\})? \\S+");
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"((?:[^\"\\\\]|\\\\.)*)\"");
 
     private final Map<String, Map<String, Set<String>>> labels = new HashMap<>();
 
-    /** Reads Prometheus' text format. */
+    /**
+ * Parses the Prometheus text format.
+ */
     public static Exposition parse(String text) {
         Exposition exposition = new Exposition();
         text.lines().filter(line -> !line.startsWith("#")).forEach(exposition::add);

@@ -84,7 +84,7 @@ class ProcessMonitorTest {
                                     }
                                     return Optional.empty();
                                 });
-        assertThat(ask("readyz").body()).contains("gateway: does not answer");
+        assertThat(ask("readyz").body()).contains("gateway: did not respond");
         assertThat(ask("healthz").statusCode()).isEqualTo(200);
         hanging.countDown();
         assertThat(ask("readyz").statusCode()).isEqualTo(200);

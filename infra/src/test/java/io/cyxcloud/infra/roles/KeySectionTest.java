@@ -13,7 +13,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class KeySectionTest {
-    /** Secrets sealed under a key that no gateway has would be lost. */
+    /**
+ * Secrets encrypted under a key that no gateway has would be lost.
+ */
     @Test
     void aKeyFileThatGatewaysShouldHaveIsNotMadeByTheWay(@TempDir Path folder) throws IOException {
         Path file = folder.resolve("keys").resolve("master.key");
@@ -21,7 +23,7 @@ class KeySectionTest {
                 new ConfigLoader().flags(List.of("ingest.keyFile=" + file)).load().ingest();
         assertThatThrownBy(() -> KeySection.existing(config))
                 .isInstanceOf(OperatorException.class)
-                .hasMessageContaining("is not there: expected the gateways' key file");
+                .hasMessageContaining("does not exist: expected the gateways' key file");
         assertThat(file).doesNotExist();
         assertThat(KeySection.open(config)).isNotNull();
         assertThat(KeySection.existing(config)).isNotNull();

@@ -20,9 +20,13 @@ import java.util.Random;
 import picocli.CommandLine;
 import software.sava.core.accounts.Signer;
 
-/** A closed day of one node is paid once, with the log as the journal of all who try. */
+/**
+ * Checks that one node's closed day is paid exactly once when several runs share the log as their journal.
+ */
 public final class SettlementScenario {
-    /** Of a byte one lamport an hour. */
+    /**
+ * One lamport per byte-hour.
+ */
     private static final BigDecimal GIB_HOUR = BigDecimal.valueOf(1L << 30);
 
     private final KafkaAccess kafka;
@@ -37,11 +41,10 @@ public final class SettlementScenario {
     }
 
     /**
-     * Runs.
-     *
-     * @param node of the statement
-     * @param byteHours that it has
-     */
+ * Runs the scenario.
+ * @param node a node in the statement
+ * @param byteHours the node's byte-hours
+ */
     public void run(String node, long byteHours) throws Exception {
         Files.writeString(wallets, node + " " + wallet + "\n");
         assertThat(settle()).contains(wallet, "%,d lamports".formatted(byteHours), "not paid");

@@ -20,18 +20,24 @@ import org.junit.jupiter.api.Test;
 import software.sava.core.accounts.Signer;
 import software.sava.core.encoding.Base58;
 
-/** Everybody is paid once, wherever a payout is cut off and whoever else is at it. */
+/**
+ * Checks that every operator is paid exactly once, despite crashes and concurrent runs.
+ */
 class SettlementTest {
     private static final int CHAINS = Integer.getInteger("chains", 1);
     private static final int RUNS_MAX = 100;
     private static final Day DAY = new Day("2026-12-20");
 
-    /** Where a process dies. */
+    /**
+ * Simulates a process crash.
+ */
     private static final class Killed extends Error {
         private static final long serialVersionUID = 1L;
     }
 
-    /** Does something at one of the moments between two steps, once. */
+    /**
+ * Runs an action once, after a given number of steps.
+ */
     private static final class Moments {
         private int left;
         private final Runnable event;
@@ -53,7 +59,9 @@ class SettlementTest {
         }
     }
 
-    /** What one process sees of the events, which are everybody's. */
+    /**
+ * One process's read position in the shared events.
+ */
     static final class View implements Journal {
         private final List<SettlementEvent> events;
         private final Runnable moment;
@@ -103,7 +111,9 @@ class SettlementTest {
         void happen(World world);
     }
 
-    /** A chain, and a journal. */
+    /**
+ * A simulated chain and journal.
+ */
     private final class World {
         private final List<SettlementEvent> events = new ArrayList<>();
         private Runnable moment = () -> {};
@@ -118,7 +128,7 @@ class SettlementTest {
                                 new View(events, () -> moment.run()),
                                 new SolanaLedger(chain, payer, Duration.ZERO),
                                 InstantSource.system());
-                for (Day day : List.of(DAY, DAY.plus(1))) { // of equal amounts
+                for (Day day : List.of(DAY, DAY.plus(1))) { // Both days have equal amounts.
                     payAgainWhileTheChainIsBad(settlement, new PayoutPlanned(day, batches, 0));
                 }
             } catch (InterruptedException e) {
@@ -136,10 +146,10 @@ class SettlementTest {
                 var _ = settlement.pay(plan);
                 return;
             } catch (OperatorException e) {
-                assertThat(e).hasMessageContaining("another run goes on from here");
+                assertThat(e).hasMessageContaining("run the command again to resume");
             }
         }
-        throw new AssertionError(RUNS_MAX + " runs, and not everybody is paid");
+        throw new AssertionError("the payout is incomplete after " + RUNS_MAX + " runs");
     }
 
     private void everyMoment(Event event) {
@@ -154,9 +164,9 @@ class SettlementTest {
                     world.chain.advance(random.nextInt(20));
                     world.pay(() -> {});
                 }
-                world.chain.advance(20); // what is on its way still arrives
+                world.chain.advance(20); // Let in-flight payments arrive.
                 assertThat(world.chain.balances)
-                        .as("-Dseed=%d, chain %d, moment %d", seed, number, at)
+                        .as("-Dseed=%d, chain %d, step %d", seed, number, at)
                         .isEqualTo(owed());
                 reached = moments.isOver();
             }

@@ -28,7 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import software.sava.core.accounts.Signer;
 
-/** Payments on Solana's own virtual machine; {@code -Psolana} downloads it with npm. */
+/**
+ * Runs payments on Solana's virtual machine, which {@code -Psolana} downloads with npm.
+ */
 @EnabledIfSystemProperty(
         named = "litesvm.home",
         matches = ".+",
@@ -37,7 +39,9 @@ import software.sava.core.accounts.Signer;
 class SolanaVmIT {
     private static final String MACHINE = "litesvm@1.6.0";
 
-    /** An account with less than 890,880 lamports does not come into being. */
+    /**
+ * An account needs at least 890,880 lamports to be created.
+ */
     private static final long AMOUNT = 1_000_000;
 
     private static Process machine;

@@ -22,9 +22,7 @@ import java.util.Random;
 import software.sava.core.encoding.Base58;
 
 /**
- * A chain with the rules that payments rest on. It reads transactions by the specification, not by
- * the library that makes them, and checks signatures with the JDK. Each question takes it a block
- * further; what is sent may come into a later block, twice, or nowhere.
+ * A fake Solana chain with the rules that payments depend on. It parses transactions from the specification, independently of the library that builds them, and verifies signatures with the JDK. Each RPC call advances one block. A sent transaction may arrive in a later block, twice or never.
  */
 final class TestChain implements SolanaRpc {
     private static final int VALID_BLOCKS = 8;
@@ -34,7 +32,6 @@ final class TestChain implements SolanaRpc {
     private static final byte[] KEY_PREFIX = HexFormat.of().parseHex("302a300506032b6570032100");
     private static final String MEMO = "MemoSq4gqABAXKb96qnH8TysNcWxMyWCqXgDLGmfcHr";
 
-    /** A transaction as it was read. */
     record Read(String signature, long blockHeight, Map<String, Long> transfers, String memo) {}
 
     private record Pending(Read transaction, long height) {}
@@ -50,10 +47,9 @@ final class TestChain implements SolanaRpc {
     final List<String> memos = new ArrayList<>();
 
     /**
-     * Begins.
-     *
-     * @param interruption run before and after each question
-     */
+ * Creates a chain.
+ * @param interruption runs before and after each RPC call
+ */
     TestChain(Random random, Runnable interruption) {
         this.random = random;
         this.interruption = interruption;
@@ -128,25 +124,29 @@ final class TestChain implements SolanaRpc {
         return out;
     }
 
-    /** Block hashes say their height. */
+    /**
+ * Returns a block hash that encodes the block's height.
+ */
     private static String hash(long height) {
         return Base58.encode(ByteBuffer.allocate(KEY_BYTES).putLong(height).array());
     }
 
-    /** Of a transaction whose first account signs and pays. */
+    /**
+ * Parses a transaction whose first account signs and pays.
+ */
     static Read read(byte[] bytes) throws IOException {
         ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
         require(in.get() == 1, "one signature");
         byte[] signature = take(in, SIGNATURE_BYTES);
         int messageAt = in.position();
-        require(in.get() == 1 && in.get() == 0, "one signer, who may be written to");
+        require(in.get() == 1 && in.get() == 0, "one writable signer");
         int readOnly = in.get();
         List<byte[]> accounts = new ArrayList<>();
         for (int left = in.get(); left > 0; left--) {
             accounts.add(take(in, KEY_BYTES));
         }
         long blockHeight =
-                ByteBuffer.wrap(take(in, KEY_BYTES)).getLong(); // big-endian, as it was made
+                ByteBuffer.wrap(take(in, KEY_BYTES)).getLong(); // Big-endian, as written by hash().
         Map<String, Long> transfers = new HashMap<>();
         String memo = "";
         for (int left = in.get(); left > 0; left--) {
@@ -160,10 +160,10 @@ final class TestChain implements SolanaRpc {
             ByteBuffer numbers = ByteBuffer.wrap(data).order(ByteOrder.LITTLE_ENDIAN);
             require(program.equals("1".repeat(KEY_BYTES)), "the system program");
             require(numbers.getInt() == 2 && used.length == 2 && used[0] == 0, "a transfer");
-            require(used[1] < accounts.size() - readOnly, "to an account that may be written to");
+            require(used[1] < accounts.size() - readOnly, "a writable recipient");
             transfers.merge(Base58.encode(accounts.get(used[1])), numbers.getLong(), Long::sum);
         }
-        require(!in.hasRemaining(), "nothing behind it");
+        require(!in.hasRemaining(), "no trailing bytes");
         verify(accounts.getFirst(), signature, bytes, messageAt);
         return new Read(Base58.encode(signature), blockHeight, transfers, memo);
     }

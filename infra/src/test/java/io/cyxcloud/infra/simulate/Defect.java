@@ -48,7 +48,9 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Rules that are wrong, each in one way. */
+/**
+ * Variants of the production rules, each with one deliberate bug.
+ */
 enum Defect {
     A_PENDING_ADD_COUNTS_AS_PRESENT(plan ->
             new Rules(plan) {
@@ -414,7 +416,7 @@ enum Defect {
                 }
             });
 
-    @SuppressWarnings("ImmutableEnumChecker") // each call makes rules of its own
+    @SuppressWarnings("ImmutableEnumChecker") // Each call creates a new instance.
     final Function<SimulationPlan, Rules> rules;
 
     Defect(Function<SimulationPlan, Rules> rules) {

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Rules that are wrong are found; each by some seed, and the test says by which check. */
+/**
+ * Checks that the simulator detects every injected defect, and prints the seed and invariant that did.
+ */
 class DefectTest {
     private static final int SEEDS_MAX = 12;
 

@@ -4,12 +4,16 @@ import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.repair.core.RepairBudget;
 import io.cyxcloud.repair.core.RepairLimits;
 
-/** Small clusters in which a lot goes wrong. */
+/**
+ * Plans for small clusters with high fault rates.
+ */
 final class Plans {
     private static final long HOUR_MS = 3_600_000;
     private static final long DURATION_MS = 2 * HOUR_MS;
 
-    /** Once in the whole run. */
+    /**
+ * The yearly rate that yields one occurrence per run.
+ */
     private static final double ONCE = 365.25 * 24 * HOUR_MS / DURATION_MS;
 
     private Plans() {}

@@ -6,7 +6,9 @@ import io.cyxcloud.events.value.StorageClass;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** {@code -Dseed=N} begins with another seed, {@code -Dseeds=N} goes on for longer. */
+/**
+ * Tests the simulator. {@code -Dseed=N} sets the first seed and {@code -Dseeds=N} the number of seeds.
+ */
 class SimulationTest {
     private static final int SEEDS = Integer.getInteger("seeds", 4);
     private static final long FIRST_SEED = Long.getLong("seed", 1);

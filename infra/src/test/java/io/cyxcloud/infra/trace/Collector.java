@@ -10,15 +10,21 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Takes spans by OTLP over HTTP and keeps them. */
+/**
+ * Receives spans over OTLP/HTTP and keeps them in memory.
+ */
 public final class Collector implements AutoCloseable {
-    /** A span and who told of it. */
+    /**
+ * A span and the role that exported it.
+ */
     public record Told(String role, Span span) {
         public String name() {
             return span.getName();
         }
 
-        /** The attribute as text; empty where it has none. */
+        /**
+ * Returns a string attribute, or an empty string if it is absent.
+ */
         public String attribute(String key) {
             return span.getAttributesList().stream()
                     .filter(one -> one.getKey().equals(key))
@@ -38,12 +44,16 @@ public final class Collector implements AutoCloseable {
         server.start();
     }
 
-    /** What {@code traces.endpoint} is set to. */
+    /**
+ * Returns the value for {@code traces.endpoint}.
+ */
     public String endpoint() {
         return "http://127.0.0.1:" + server.getAddress().getPort() + "/v1/traces";
     }
 
-    /** What has come so far. */
+    /**
+ * Returns the spans received so far.
+ */
     public List<Told> spans() {
         return List.copyOf(spans);
     }

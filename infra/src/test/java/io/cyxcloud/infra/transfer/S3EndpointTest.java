@@ -20,7 +20,9 @@ import org.junit.jupiter.api.Timeout;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 
-/** An endpoint that answers once, and then goes away in one way or another. */
+/**
+ * Tests against an endpoint that responds once and then fails in different ways.
+ */
 @Timeout(value = 30, unit = TimeUnit.SECONDS)
 class S3EndpointTest {
     private static final String NO_BUCKETS =
@@ -89,7 +91,7 @@ class S3EndpointTest {
 
     @Test
     void nothingIsAnswered() {
-        assertThatThrownBy(() -> endpoint.createBucket("bucket")) // the kernel takes the connection
+        assertThatThrownBy(() -> endpoint.createBucket("bucket")) // The kernel accepts the connection.
                 .isInstanceOf(OperatorException.class)
                 .hasMessageContaining("still running");
     }

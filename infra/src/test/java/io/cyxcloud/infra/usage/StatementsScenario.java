@@ -34,9 +34,13 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** Two days are closed, once, and their statements are made again later. */
+/**
+ * Closes two days exactly once and later recomputes their statements.
+ */
 public final class StatementsScenario {
-    /** Requests are kept for three days. */
+    /**
+ * The access log is retained for three days.
+ */
     private static final Day FIRST = Day.of(System.currentTimeMillis()).plus(-2);
 
     private static final long HOUR_MS = 3_600_000;
@@ -46,12 +50,16 @@ public final class StatementsScenario {
 
     private final KafkaAccess kafka;
 
-    /** Of a log without buckets. */
+    /**
+ * Creates the scenario. The log must not contain any buckets.
+ */
     public StatementsScenario(KafkaAccess kafka) {
         this.kafka = kafka;
     }
 
-    /** Returns the statement of the first day: a node has 10,000 byte-hours. */
+    /**
+ * Runs the scenario and returns the first day's statement, in which a node has 10,000 byte-hours.
+ */
     public Statement run() throws Exception {
         Statements statements = new Statements(kafka);
         long nowMs = FIRST.plus(2).beginMs() + 2 * HOUR_MS;
@@ -72,7 +80,7 @@ public final class StatementsScenario {
                             new Statement(FIRST, List.of(tenant(), node(10 * 1_000))),
                             new Statement(FIRST.plus(1), List.of(node(24 * 1_000))));
             assertThat(statements.due(nowMs)).isEmpty();
-            write(log, Topics.SHARD_EVENTS, 15, stored(2)); // too late for its day
+            write(log, Topics.SHARD_EVENTS, 15, stored(2)); // This record arrives after its day was closed.
         }
         ClosedDays read = statements.read(_ -> true);
         assertThat(read.statements()).first().isEqualTo(statements.deriveAgain(end(read, FIRST)));

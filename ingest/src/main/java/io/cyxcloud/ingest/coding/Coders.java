@@ -6,14 +6,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The coders of this machine. The order among them is measured: see {@code docs/DECISIONS.md}.
- * Thread-safe.
+ * Finds the erasure coders available on this machine. Their ranking is based on measurements in {@code docs/DECISIONS.md}. Thread-safe.
  */
 public final class Coders {
     /**
-     * Forces a coder: {@code wide}, {@code isal}, {@code narrow} or {@code scalar}; {@code auto}
-     * takes the fastest.
-     */
+ * The system property that selects a coder: {@code wide}, {@code isal}, {@code narrow} or {@code scalar}. The default, {@code auto}, selects the fastest.
+ */
     public static final String PROPERTY = "cyxcloud.rs.kernel";
 
     private static final String AUTO = "auto";
@@ -23,12 +21,16 @@ public final class Coders {
 
     private Coders() {}
 
-    /** What can be used here, the fastest first; never empty. */
+    /**
+ * Returns the available coders, fastest first. The list is never empty.
+ */
     public static List<Coder> available() {
         return AVAILABLE;
     }
 
-    /** The one to use: the fastest, unless {@link #PROPERTY} names another. */
+    /**
+ * Returns the coder named by {@link #PROPERTY}, or the fastest by default.
+ */
     public static Coder chosen() {
         return CHOSEN;
     }
@@ -42,13 +44,7 @@ public final class Coders {
                 .findFirst()
                 .orElseThrow(() ->
                         new IllegalArgumentException(
-                                PROPERTY
-                                        + ": '"
-                                        + name
-                                        + "' is not to be had here; there are "
-                                        + available.stream()
-                                                .map(Coder::name)
-                                                .collect(Collectors.joining(", "))));
+                                PROPERTY + ": coder '" + name + "' is not available on this machine; use one of " + available.stream().map(Coder::name).collect(Collectors.joining(", "))));
     }
 
     static List<Coder> find(CpuFlags flags) {

@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The processor's instruction sets, by the names that Linux gives them. Immutable. */
+/**
+ * The CPU's instruction set extensions, using Linux flag names. Immutable.
+ */
 record CpuFlags(Set<String> names) {
     private static final Path LINUX = Path.of("/proc/cpuinfo");
     private static final String FLAGS = "flags";
@@ -15,7 +17,9 @@ record CpuFlags(Set<String> names) {
         names = Set.copyOf(names);
     }
 
-    /** Those of this machine; none where there is no Linux to ask. */
+    /**
+ * Returns this machine's flags, or no flags if {@code /proc/cpuinfo} is unreadable.
+ */
     static CpuFlags read() {
         try {
             return parse(Files.readString(LINUX));
@@ -24,7 +28,9 @@ record CpuFlags(Set<String> names) {
         }
     }
 
-    /** Takes the first processor's: a machine that mixes them shows programs what all have. */
+    /**
+ * Parses the first processor's flags. A machine with mixed cores reports only the flags common to all of them.
+ */
     static CpuFlags parse(String cpuinfo) {
         return new CpuFlags(
                 cpuinfo.lines()
@@ -35,7 +41,9 @@ record CpuFlags(Set<String> names) {
                         .orElse(Set.of()));
     }
 
-    /** Shuffles over 64 bytes: Ice Lake, Zen 4 and later. */
+    /**
+ * Returns whether the CPU has a 64-byte shuffle (Ice Lake, Zen 4 and later).
+ */
     boolean hasWideByteShuffle() {
         return names.contains("avx512vbmi");
     }

@@ -7,8 +7,7 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 
 /**
- * ISA-L's inner loops, on memory outside the heap where it is. Shards on the heap come through
- * scratch, as for every kernel: pinning them for the length of a call would hold up the collector.
+ * Runs ISA-L's coding loops in place on off-heap memory. As with every kernel, heap shards are copied through scratch memory, because pinning them during a call would block the garbage collector.
  */
 final class IsalKernel implements Kernel {
     private final MethodHandle encodeData;
@@ -21,7 +20,9 @@ final class IsalKernel implements Kernel {
         this.tables = tables;
     }
 
-    /** Its own code for what is left below a vector is slow, ours repeats a step instead. */
+    /**
+ * Returns 64. ISA-L is slow on a tail shorter than one vector, so the caller repeats a full step instead.
+ */
     @Override
     public int stepBytes() {
         return 64;

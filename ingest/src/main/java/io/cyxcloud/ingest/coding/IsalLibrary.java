@@ -16,10 +16,8 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 
 /**
- * Intel's ISA-L (https://github.com/intel/isa-l, {@code erasure_code.h}) where {@code libisal.so.2}
- * is installed. It looks at the processor itself and uses the best instructions it knows.
- * Thread-safe.
- *
+ * Binds Intel's ISA-L (https://github.com/intel/isa-l, {@code erasure_code.h}) if {@code libisal.so.2} is installed. The library detects the CPU and selects the best instructions itself. Thread-safe.
+ * 
  * <pre>
  * void ec_init_tables(int k, int rows, unsigned char *a, unsigned char *gftbls);
  * void ec_encode_data(int len, int k, int rows, unsigned char *gftbls, unsigned char **data,
@@ -38,7 +36,7 @@ final class IsalLibrary {
     private final MethodHandle encodeData;
     private final MethodHandle encodeDataUpdate;
 
-    @SuppressWarnings("restricted") // JVM flags allow it, and without them this is not reached
+    @SuppressWarnings("restricted") // only reached when native access is enabled
     private IsalLibrary(SymbolLookup symbols) {
         Linker linker = Linker.nativeLinker();
         this.initTables =
@@ -57,7 +55,9 @@ final class IsalLibrary {
                                 JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, ADDRESS, ADDRESS));
     }
 
-    /** The coder that is made of it; empty where it is not installed. */
+    /**
+ * Returns the ISA-L coder, or empty if the library is not installed.
+ */
     static Optional<Coder> coder() {
         return find().map(library -> Coder.of("isal", library::kernel));
     }
@@ -72,7 +72,7 @@ final class IsalLibrary {
         } catch (IllegalArgumentException
                 | NoSuchElementException
                 | UnsupportedOperationException e) {
-            return Optional.empty(); // not installed, not what it says it is, or no such platform
+            return Optional.empty(); // library missing or incompatible, or platform unsupported
         }
     }
 
@@ -94,11 +94,13 @@ final class IsalLibrary {
         return new IsalKernel(encodeData, encodeDataUpdate, tables);
     }
 
-    /** C functions throw nothing; what a call throws is the JVM's. */
+    /**
+ * Wraps a failure of a native call. C functions do not throw, so the cause is always in the JVM.
+ */
     static IllegalStateException fault(Throwable thrown) {
         if (thrown instanceof Error error) {
             throw error;
         }
-        return new IllegalStateException("a call of ISA-L failed", thrown);
+        return new IllegalStateException("ISA-L call failed", thrown);
     }
 }

@@ -6,22 +6,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Where the bytes of one chunk are: plaintext, cut into segments, each sealed with a tag; the
- * sealed segments one after the other; cut into k equal data shards, the last of them padded with
- * zeros, or ending with what {@link LabelFooter} draws.
- *
+ * Describes the byte layout of one chunk. The plaintext is split into segments, and each segment is encrypted and followed by a tag. The concatenated segments are split into k equal data shards. The last shard is padded with zeros, or ends with the label shown in {@link LabelFooter}.
+ * 
  * <pre>
  * plaintext  | 65536 | 65536 | 65536 | rest |
- * sealed     | 65552 | 65552 | 65552 | rest + 16 |
+ * encrypted  | 65552 | 65552 | 65552 | rest + 16 |
  * shards     |   shard 0  |   shard 1  |  shard 2 ..000|      k = 3
  * </pre>
- *
- * @param plainBytes plaintext of the chunk, at least 1
+ * 
+ * @param plainBytes the plaintext length of the chunk, at least 1
  * @param dataShards k
- * @param tailBytes behind the segments: a label and its footer; 0 for none
+ * @param tailBytes the length of the label and footer after the segments; 0 without a label
  */
 public record ChunkGeometry(int plainBytes, int dataShards, int tailBytes) {
-    /** Bytes that sealing adds to a segment. */
+    /**
+ * The bytes that encryption adds to each segment.
+ */
     public static final int TAG_BYTES = 16;
 
     public static final int SEALED_SEGMENT_BYTES = SEGMENT_BYTES + TAG_BYTES;
@@ -32,12 +32,13 @@ public record ChunkGeometry(int plainBytes, int dataShards, int tailBytes) {
                 || dataShards < 1
                 || tailBytes < 0) {
             throw new IllegalArgumentException(
-                    "a chunk of %d bytes over %d shards with %d more"
-                            .formatted(plainBytes, dataShards, tailBytes));
+                    "invalid chunk geometry: %d plaintext bytes, %d data shards, %d tail bytes".formatted(plainBytes, dataShards, tailBytes));
         }
     }
 
-    /** Of a chunk without a label. */
+    /**
+ * Creates the geometry of a chunk without a label.
+ */
     public ChunkGeometry(int plainBytes, int dataShards) {
         this(plainBytes, dataShards, 0);
     }
@@ -46,40 +47,48 @@ public record ChunkGeometry(int plainBytes, int dataShards, int tailBytes) {
         return Math.ceilDiv(plainBytes, SEGMENT_BYTES);
     }
 
-    /** Plaintext bytes of segment {@code index} of the chunk. */
+    /**
+ * Returns the plaintext length of segment {@code index}.
+ */
     public int segmentPlainBytes(int index) {
         return Math.min(SEGMENT_BYTES, plainBytes - index * SEGMENT_BYTES);
     }
 
-    /** Bytes of all sealed segments. */
+    /**
+ * Returns the total length of the encrypted segments.
+ */
     public int sealedBytes() {
         return plainBytes + segmentCount() * TAG_BYTES;
     }
 
-    /** Bytes of the chunk, without padding. */
+    /**
+ * Returns the chunk length without padding.
+ */
     public int chunkBytes() {
         return sealedBytes() + tailBytes;
     }
 
-    /** Where sealed segment {@code index} begins in the sealed chunk. */
+    /**
+ * Returns the offset of segment {@code index} in the encrypted chunk.
+ */
     public int sealedOffset(int index) {
         return index * SEALED_SEGMENT_BYTES;
     }
 
-    /** Bytes of each shard. */
     public int shardBytes() {
         return Math.ceilDiv(chunkBytes(), dataShards);
     }
 
-    /** The segment that plaintext byte {@code plainOffset} of the chunk is in. */
+    /**
+ * Returns the index of the segment that contains the chunk's plaintext byte {@code plainOffset}.
+ */
     public static int segmentOf(int plainOffset) {
         return plainOffset / SEGMENT_BYTES;
     }
 
     /**
-     * The shard bytes that hold the sealed segments that plaintext bytes {@code from} to {@code to}
-     * (exclusive) are in; in order, at most one range a shard.
-     */
+ * Returns the shard ranges that hold the encrypted segments covering plaintext bytes {@code from} to {@code to} (exclusive). The ranges are in order, with at most one per shard.
+ */
     public List<ShardRange> shardRanges(int from, int to) {
         if (from < 0 || to <= from || to > plainBytes) {
             throw new IndexOutOfBoundsException(from + ".." + to + " of " + plainBytes);
@@ -91,8 +100,8 @@ public record ChunkGeometry(int plainBytes, int dataShards, int tailBytes) {
     }
 
     /**
-     * The shard bytes that hold bytes {@code from} to {@code to} (exclusive) of all data shards.
-     */
+ * Returns the shard ranges that hold bytes {@code from} to {@code to} (exclusive) of the concatenated data shards.
+ */
     public static List<ShardRange> shardRanges(int from, int to, int shardBytes) {
         List<ShardRange> ranges = new ArrayList<>();
         for (int at = from; at < to; ) {

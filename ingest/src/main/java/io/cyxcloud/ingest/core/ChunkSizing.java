@@ -3,20 +3,27 @@ package io.cyxcloud.ingest.core;
 import io.cyxcloud.events.value.ChunkSizes;
 
 /**
- * Which chunks a stream is cut into. All sizes are in bytes of plaintext, multiples of 64 KiB from
- * 256 KiB to 64 MiB; a stream that is shorter than a chunk is one chunk of its own size.
+ * Chooses the chunk sizes of a stream. Sizes are plaintext bytes and multiples of 64 KiB, from 256 KiB to 64 MiB. A stream shorter than one chunk becomes a single smaller chunk.
  */
 public sealed interface ChunkSizing {
-    /** Sizes for a stream of a known length. */
+    /**
+ * Returns the sizes for a stream of known length.
+ */
     ChunkSizes ofLength(long lengthBytes);
 
-    /** Sizes for a stream whose length shows at its end. */
+    /**
+ * Returns the sizes for a stream whose length is not known in advance.
+ */
     ChunkSizes ofUnknownLength();
 
-    /** The largest chunk that it cuts. */
+    /**
+ * Returns the largest chunk size that this policy produces.
+ */
     int chunkSizeBytesMax();
 
-    /** Every chunk of the same size. */
+    /**
+ * Uses the same size for every chunk.
+ */
     record Fixed(int chunkSizeBytes) implements ChunkSizing {
         public Fixed {
             requireValid("chunk size", chunkSizeBytes);
@@ -39,21 +46,19 @@ public sealed interface ChunkSizing {
     }
 
     /**
-     * By the bandwidth-delay product: a chunk is what the path to the nodes holds, so that one
-     * chunk is under way while the next is coded, in at most {@link #CHUNK_COUNT_MAX} chunks.
-     *
-     * <pre>
-     * bdp = bandwidth * latency
-     * chunks = clamp(length / bdp, 10, 1000)
-     * size = clamp(length / chunks, min, max), up to a multiple of 64 KiB
-     * </pre>
-     *
-     * @param bandwidthBytesPerSecond of the path to the nodes
-     * @param latencyMs until a node has answered
-     * @param chunkSizeBytesMin a smaller chunk costs more in requests than it gains in overlap
-     * @param chunkSizeBytesUnknown what a stream of unknown length begins with; doubles every 64
-     *     chunks
-     */
+ * Sizes chunks by the bandwidth-delay product of the path to the nodes, so that one chunk is in flight while the next is encoded. Aims for at most {@link #CHUNK_COUNT_MAX} chunks.
+ * 
+ * <pre>
+ * bdp = bandwidth * latency
+ * chunks = clamp(length / bdp, 10, 1000)
+ * size = clamp(length / chunks, min, max), rounded up to a multiple of 64 KiB
+ * </pre>
+ * 
+ * @param bandwidthBytesPerSecond the bandwidth of the path to the nodes
+ * @param latencyMs the response time of a node
+ * @param chunkSizeBytesMin the size below which extra requests cost more than the overlap gains
+ * @param chunkSizeBytesUnknown the initial size for a stream of unknown length; doubles every 64 chunks
+ */
     record BandwidthDelay(
             long bandwidthBytesPerSecond,
             int latencyMs,
@@ -79,12 +84,7 @@ public sealed interface ChunkSizing {
                             && latencyMs <= LATENCY_MS_MAX;
             if (!valid) {
                 throw new IllegalArgumentException(
-                        "chunks of %d to %d bytes for %d bytes a second and %d ms"
-                                .formatted(
-                                        chunkSizeBytesMin,
-                                        chunkSizeBytesMax,
-                                        bandwidthBytesPerSecond,
-                                        latencyMs));
+                        "invalid chunk sizing: %d to %d bytes per chunk, %d bytes per second, %d ms latency".formatted(chunkSizeBytesMin, chunkSizeBytesMax, bandwidthBytesPerSecond, latencyMs));
             }
         }
 

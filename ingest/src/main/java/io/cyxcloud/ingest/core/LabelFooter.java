@@ -5,16 +5,16 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * The last bytes of a chunk that says what it belongs to; its sealed label is right before them.
- *
+ * The footer at the end of a labelled chunk. The encrypted label directly precedes it.
+ * 
  * <pre>
- * sealed segments | 0 .. k-1 zeros | label | plaintext bytes of the chunk | label's length | "CYXL" |
- *                                          | 4, top bit: the stream's last| 4              | 4      |
+ * encrypted segments | 0 .. k-1 zeros | label | plaintext length       | label length | "CYXL" |
+ *                                             | 4, top bit: last chunk | 4            | 4      |
  * </pre>
- *
- * @param plainBytes plaintext of the chunk
- * @param last whether the stream ends with it
- * @param labelBytes sealed
+ * 
+ * @param plainBytes the plaintext length of the chunk
+ * @param last whether this is the last chunk of the stream
+ * @param labelBytes the length of the encrypted label
  */
 public record LabelFooter(int plainBytes, boolean last, int labelBytes) {
     public static final int BYTES = 12;
@@ -22,12 +22,16 @@ public record LabelFooter(int plainBytes, boolean last, int labelBytes) {
     private static final int MAGIC = 0x4359584C;
     private static final int LAST = 1 << 31;
 
-    /** Bytes that a chunk with such a label has behind its segments; none without a label. */
+    /**
+ * Returns the length of the label plus its footer, or 0 if the label is empty.
+ */
     public static int tailBytes(Bytes label) {
         return label.size() == 0 ? 0 : label.size() + BYTES;
     }
 
-    /** These bytes: the label and its footer. */
+    /**
+ * Returns the label followed by its footer, or no bytes if the label is empty.
+ */
     public static byte[] tail(Bytes label, int plainBytes, boolean last) {
         return label.size() == 0
                 ? new byte[0]
@@ -40,11 +44,10 @@ public record LabelFooter(int plainBytes, boolean last, int labelBytes) {
     }
 
     /**
-     * Reads a footer.
-     *
-     * @param bytes the last {@link #BYTES} of a chunk's data shards
-     * @return empty when it has no label
-     */
+ * Parses a footer.
+ * @param bytes the last {@link #BYTES} bytes of a chunk's data shards
+ * @return empty if the chunk has no label
+ */
     public static Optional<LabelFooter> read(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         int plain = in.getInt();

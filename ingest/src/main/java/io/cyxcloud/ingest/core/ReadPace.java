@@ -3,29 +3,35 @@ package io.cyxcloud.ingest.core;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How much of a stream is fetched at once: what its reader took in about a second. A slow one holds
- * little memory that way; one that is not known yet does while memory is scarce. Used by one
- * thread.
+ * Limits each fetch to the bytes that the client consumes in about one second, so that a slow client holds little memory. While memory is scarce, a new client starts with the smallest slice. Not thread-safe.
  */
 public final class ReadPace {
-    /** One write to the reader. */
+    /**
+ * The size of one write to the client.
+ */
     public static final int SLICE_BYTES_MIN = 4 * ChunkPlan.SEGMENT_BYTES;
 
     private static final long HOLD_NS = TimeUnit.SECONDS.toNanos(1);
 
     private int sliceBytesMax;
 
-    /** Of a reader that took nothing yet. */
+    /**
+ * Creates a sizer for a client that has not consumed anything yet.
+ */
     public ReadPace(boolean memoryIsScarce) {
         this.sliceBytesMax = memoryIsScarce ? SLICE_BYTES_MIN : Integer.MAX_VALUE;
     }
 
-    /** Bytes of the next slice at most. */
+    /**
+ * Returns the maximum size of the next slice.
+ */
     public int sliceBytesMax() {
         return sliceBytesMax;
     }
 
-    /** The reader took a slice. */
+    /**
+ * Records how long the client took to consume a slice.
+ */
     public void took(int bytes, long elapsedNs) {
         long inTime = bytes * HOLD_NS / Math.max(1, elapsedNs);
         sliceBytesMax = Math.clamp(inTime, SLICE_BYTES_MIN, Integer.MAX_VALUE);

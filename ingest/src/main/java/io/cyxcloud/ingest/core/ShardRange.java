@@ -1,17 +1,16 @@
 package io.cyxcloud.ingest.core;
 
 /**
- * Bytes of one shard.
- *
- * @param index shard, from 0
- * @param offset first byte within the shard
- * @param length bytes, at least 1
+ * A byte range of one shard.
+ * @param index the shard index, from 0
+ * @param offset the first byte within the shard
+ * @param length the number of bytes, at least 1
  */
 public record ShardRange(int index, int offset, int length) {
     public ShardRange {
         if (index < 0 || offset < 0 || length < 1) {
             throw new IllegalArgumentException(
-                    "shard " + index + ", " + length + " bytes at " + offset);
+                    "invalid range of shard " + index + ": " + length + " bytes at offset " + offset);
         }
     }
 
@@ -19,12 +18,16 @@ public record ShardRange(int index, int offset, int length) {
         return offset + length;
     }
 
-    /** The same bytes of another shard: what a byte-wise code needs to rebuild this range. */
+    /**
+ * Returns the same range of another shard, as needed to reconstruct this range with a bytewise code.
+ */
     public ShardRange ofShard(int otherIndex) {
         return new ShardRange(otherIndex, offset, length);
     }
 
-    /** Whether this has all columns of {@code that}, whichever shard it is of. */
+    /**
+ * Returns whether this range covers all offsets of the given range, ignoring the shard index.
+ */
     public boolean spans(ShardRange that) {
         return offset <= that.offset && end() >= that.end();
     }

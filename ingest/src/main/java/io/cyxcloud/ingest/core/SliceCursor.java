@@ -4,19 +4,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks a range of the concatenation of streams, chunk by chunk; a range of terabytes takes no more
- * memory than one of a byte. Used by one thread.
+ * Iterates chunk by chunk over a range of concatenated streams. Memory use does not depend on the length of the range. Not thread-safe.
  */
 public final class SliceCursor {
     private final List<ChunkPlan> streams;
     private long left;
     private int streamIndex;
-    private long at; // within the stream
+    private long at; // offset within the current stream
 
     /**
-     * @param offset first byte, from the start of the first stream
-     * @throws IndexOutOfBoundsException when the range is not within the streams
-     */
+ * Creates a cursor at the start of the range.
+ * @param offset the first byte, counted from the start of the first stream
+ * @throws IndexOutOfBoundsException if the range is not within the streams
+ */
     public SliceCursor(List<ChunkPlan> streams, long offset, long length) {
         long total = 0;
         for (ChunkPlan stream : streams) {
@@ -31,10 +31,9 @@ public final class SliceCursor {
     }
 
     /**
-     * The next slice, or null at the end.
-     *
-     * @param bytesMax about how long it may be: it ends with a segment, and has at least one
-     */
+ * Returns the next slice, or null at the end of the range.
+ * @param bytesMax the approximate maximum length; a shortened slice ends on a segment boundary, and limits below one segment are raised to one segment
+ */
     public @Nullable ChunkSlice next(int bytesMax) {
         if (left == 0) {
             return null;

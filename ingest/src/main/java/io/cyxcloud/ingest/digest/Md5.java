@@ -6,25 +6,30 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * MD5 of one message, in the company of others where there are any. One thread at a time; what it
- * leaves to others to hash is a copy, so that a buffer given to {@link #update} may be used again.
+ * Computes the MD5 of one message, batched with concurrent messages when there are any. Bytes handed to other threads are copied, so a buffer passed to {@link #update} may be reused. Not thread-safe.
  */
 public final class Md5 {
     private static final int STEP_BYTES = Md5State.BYTES_AT_ONCE;
 
-    /** What is copied at a time from memory outside the heap. */
+    /**
+ * The bytes copied at a time from off-heap memory.
+ */
     private static final int COPIED_BYTES = 4 << 10;
 
     private final Md5Group group;
     private final long id;
     private final Md5State state = new Md5State();
 
-    /** Bytes not hashed yet, {@link #collected} of them; grown to a block's size when needed. */
+    /**
+ * Holds {@link #collected} bytes that are not hashed yet. Grows to the group's block size on demand.
+ */
     private byte[] collecting = new byte[STEP_BYTES];
 
     private int collected;
 
-    /** What was left to the group and comes before what is collected. */
+    /**
+ * The block submitted to the group. It precedes the buffered bytes.
+ */
     private @Nullable Md5Block left;
 
     private int unnoted;
@@ -34,7 +39,9 @@ public final class Md5 {
         this.id = id;
     }
 
-    /** Takes the bytes between position and limit; the position moves. */
+    /**
+ * Adds the buffer's remaining bytes and advances its position.
+ */
     public void update(ByteBuffer data) {
         note(data.remaining());
         if (group.crowded()) {
@@ -44,7 +51,9 @@ public final class Md5 {
         }
     }
 
-    /** The MD5, 16 bytes; once. */
+    /**
+ * Returns the 16-byte MD5 digest. May be called only once.
+ */
     public byte[] digest() {
         settle();
         return state.digest(collecting, 0, collected);
@@ -100,7 +109,9 @@ public final class Md5 {
         }
     }
 
-    /** Hashes what is collected when it is whole steps, and only then. */
+    /**
+ * Hashes the buffered bytes only if they form complete 64-byte blocks.
+ */
     private void takeCollected() {
         if (collected % STEP_BYTES == 0) {
             state.take(collecting, 0, collected / STEP_BYTES);

@@ -4,8 +4,7 @@ import io.cyxcloud.ingest.core.checksum.Md5Lanes;
 import io.cyxcloud.ingest.core.checksum.Md5State;
 
 /**
- * The next bytes of a message, handed over to be hashed. Its phase is guarded by the group's lock;
- * whoever sets it to {@link Phase#RUNNING} owns the state and the bytes until it is over.
+ * The next bytes of a message, submitted for hashing. The group's lock guards the phase. The thread that sets it to {@link Phase#RUNNING} owns the state and the bytes until the pass ends.
  */
 final class Md5Block {
     enum Phase {

@@ -10,33 +10,31 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Messages whose MD5 is computed in the lanes of one vector, because one message alone cannot be
- * computed any faster: each step needs the one before. Thread-safe.
- *
- * <p>There is no thread of its own. While at least {@link Md5Lanes#MESSAGES_MIN} messages come in,
- * each collects {@value #BLOCK_BYTES} bytes, leaves them here and collects the next ones. Whoever
- * has collected those too needs the first to be done, and then takes everybody's along. If some are
- * missing it lets a pass that is under way end, and other threads run for as long as they bring
- * more. There is no time in it: nobody waits for another's network, and a thread that is alone goes
- * on at once.
- *
- * <p>A message that is given up needs no closing: the block that it left, if any, is hashed for
- * nothing with the next pass. At most {@link Md5Lanes#MESSAGES_MAX} blocks are here at a time.
+ * Hashes concurrent messages together, one per SIMD lane. A single MD5 cannot be vectorized, because each step depends on the previous one. Thread-safe.
+ * 
+ * <p>The group has no thread of its own. While at least {@link Md5Lanes#MESSAGES_MIN} messages are active, each buffers {@value #BLOCK_BYTES} bytes, submits them and starts buffering the next block. A thread that has filled its next block needs the previous one hashed, so it runs a pass over all waiting blocks. If the batch is not full, it first lets a running pass finish and yields for as long as other threads keep adding blocks. There are no timers: no thread waits for another's network I/O, and a lone thread proceeds immediately.
+ * 
+ * <p>An abandoned message needs no closing. Its submitted block, if any, is hashed in the next pass and discarded. At most {@link Md5Lanes#MESSAGES_MAX} blocks wait at a time.
  */
 public final class Md5Group {
-    /** What the messages of this process are hashed with. */
+    /**
+ * The group shared by all messages in this process.
+ */
     public static final Md5Group SHARED = new Md5Group(Md5Lanes.MESSAGES_MAX);
 
-    /** What a message is taken in at a time; sixteen of them and their copies fit in an L2. */
+    /**
+ * The size of a submitted block. Sixteen blocks and their copies fit in an L2 cache.
+ */
     static final int BLOCK_BYTES = 32 << 10;
 
-    /** Blocks looked back to see how many messages come in at the same time. */
+    /**
+ * The number of recent blocks used to estimate how many messages are active.
+ */
     private static final int RECENT_BLOCKS = 16;
 
     /**
-     * While fewer passes run, a block in little company is not held up for another pass: there are
-     * cores to spare.
-     */
+ * While fewer passes are running, cores are idle, so a small batch does not wait for another pass.
+ */
     private static final int PASSES_ALONE_MAX =
             Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
 
@@ -44,7 +42,9 @@ public final class Md5Group {
     private final AtomicLong opened = new AtomicLong();
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** A pass is over. */
+    /**
+ * Signalled when a pass ends.
+ */
     private final Condition passed = lock.newCondition();
 
     private final Deque<Md5Block> waiting = new ArrayDeque<>();
@@ -53,24 +53,32 @@ public final class Md5Group {
     private int passesRunning;
     private long passesEnded;
 
-    /** Different messages among the recent blocks; written under the lock. */
+    /**
+ * The number of distinct messages among the recent blocks. Written under the lock.
+ */
     private volatile int company;
 
     Md5Group(int messagesMax) {
         this.messagesMax = messagesMax;
     }
 
-    /** Begins a message. */
+    /**
+ * Starts a new message.
+ */
     public Md5 open() {
         return new Md5(this, opened.incrementAndGet());
     }
 
-    /** Whether there are enough messages at present to hash them together. */
+    /**
+ * Returns whether enough messages are active to hash them together.
+ */
     boolean crowded() {
         return company >= Md5Lanes.MESSAGES_MIN && messagesMax >= Md5Lanes.MESSAGES_MIN;
     }
 
-    /** The message has taken in another block's worth. */
+    /**
+ * Records that the message has received another block of data.
+ */
     void note(long message) {
         lock.lock();
         try {
@@ -94,7 +102,9 @@ public final class Md5Group {
         return count;
     }
 
-    /** Leaves a block to be hashed; its message has no other here. */
+    /**
+ * Submits a block for hashing. Its message must have no other block pending.
+ */
     void leave(Md5Block block) {
         List<Md5Block> batch = List.of();
         lock.lock();
@@ -109,7 +119,9 @@ public final class Md5Group {
         run(batch);
     }
 
-    /** Returns when the block is hashed, by this thread or another. */
+    /**
+ * Blocks until this thread or another has hashed the block.
+ */
     void finish(Md5Block block) {
         awaitCompany(block);
         List<Md5Block> batch = List.of();
@@ -130,8 +142,10 @@ public final class Md5Group {
         }
     }
 
-    /** Gives others the chance to bring their blocks, for as long as they do. */
-    @SuppressWarnings("ThreadPriorityCheck") // only speed depends on what the scheduler makes of it
+    /**
+ * Lets other threads submit their blocks for as long as the batch keeps growing.
+ */
+    @SuppressWarnings("ThreadPriorityCheck") // scheduling affects only speed, not correctness
     private void awaitCompany(Md5Block block) {
         lock.lock();
         try {
@@ -161,14 +175,18 @@ public final class Md5Group {
         }
     }
 
-    /** How many more blocks could be taken along with this one; under the lock. */
+    /**
+ * Returns how many more blocks could join this block's batch. Requires the lock.
+ */
     private int missing(Md5Block block) {
         return block.phase == Md5Block.Phase.WAITING
                 ? Math.min(company, messagesMax) - waiting.size()
                 : 0;
     }
 
-    /** The block and, if that is worth it, the others; under the lock. */
+    /**
+ * Claims the block, plus other waiting blocks if there are enough to vectorize. Requires the lock.
+ */
     private List<Md5Block> batch(Md5Block block) {
         List<Md5Block> batch = new ArrayList<>(messagesMax);
         boolean together = waiting.size() >= Md5Lanes.MESSAGES_MIN;

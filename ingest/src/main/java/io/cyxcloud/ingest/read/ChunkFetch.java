@@ -26,19 +26,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gets ranges of the shards of one chunk: from the shards themselves or, where one is missing,
- * corrupt or late, by rebuilding the same columns from others. One virtual thread runs it and owns
- * its state; answers arrive through a mailbox.
- *
- * <p>A need is settled when its own bytes are there, or its columns of others that give them, which
- * the code's family tells. While it is neither settled nor expected from its own shard, as many
- * others are read as it takes. A node that failed is not asked for that shard again, so the fetch
- * ends.
+ * Fetches shard ranges of one chunk. If a shard is missing, corrupt or slow, its range is reconstructed from the same offsets of other shards. One virtual thread runs the fetch and owns its state. Responses arrive through a mailbox.
+ * 
+ * <p>A range is satisfied when its own bytes have arrived, or when the code family can reconstruct it from the ranges received. If a range is not satisfied and no timely read of its own shard is in flight, the fetch reads as many other shards as needed. A failed read of a shard is never retried on the same node, so the fetch always terminates.
  */
 final class ChunkFetch implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(ChunkFetch.class);
 
-    /** A read under way; {@code late} once it has been hedged. */
+    /**
+ * An in-flight read. {@code late} is set once the read has been hedged.
+ */
     private static final class Read {
         final ShardRange range;
         final NodeInfo node;
@@ -56,7 +53,9 @@ final class ChunkFetch implements Runnable {
 
     private record Piece(ShardRange range, ByteBuf bytes) {}
 
-    /** An answer: bytes, or why not. Neither: the fetch was cancelled. */
+    /**
+ * The bytes or the failure of a read. If both are null, the fetch was cancelled.
+ */
     private record Answer(
             @Nullable Read read, @Nullable ByteBuf bytes, @Nullable Throwable failure) {}
 
@@ -68,14 +67,15 @@ final class ChunkFetch implements Runnable {
 
     private final Mailbox<Answer> mailbox = new Mailbox<>();
     private final CompletableFuture<ChunkPieces> result = new CompletableFuture<>();
-    private boolean handedOut; // the caller's
+    private boolean handedOut; // accessed only by the calling thread
     private final List<Read> reading = new ArrayList<>();
     private final List<Piece> pieces = new ArrayList<>();
 
     /**
-     * @param needs ranges of distinct shards, in order of shard
-     * @param bad shards that must not be used
-     */
+ * Creates a fetch.
+ * @param needs ranges of distinct shards, in shard order
+ * @param bad shards that must not be read
+ */
     ChunkFetch(
             ChunkLocation location,
             List<ShardRange> needs,
@@ -88,7 +88,9 @@ final class ChunkFetch implements Runnable {
         this.family = location.scheme().family();
     }
 
-    /** Memory that fetching these needs can take at most: their columns of every shard. */
+    /**
+ * Returns the most memory that a fetch of these ranges can use: the widest range from every shard.
+ */
     static long bytesMax(ChunkLocation location, List<ShardRange> needs) {
         int widest = needs.stream().mapToInt(ShardRange::length).max().orElse(0);
         return (long) widest * location.scheme().totalShards();
@@ -100,11 +102,9 @@ final class ChunkFetch implements Runnable {
     }
 
     /**
-     * Waits for the bytes, which the caller closes. Also when this throws because the caller was
-     * interrupted, the fetch must be cancelled.
-     *
-     * @throws IngestException {@code UNREADABLE} when those that answer are not enough
-     */
+ * Waits for the bytes, which the caller must close. The caller must cancel the fetch even if this method throws because of an interrupt.
+ * @throws IngestException {@code UNREADABLE} if too few shards are reachable
+ */
     ChunkPieces await() throws InterruptedIOException {
         try {
             ChunkPieces pieces = result.get();
@@ -112,17 +112,17 @@ final class ChunkFetch implements Runnable {
             return pieces;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while shards were read");
+            throw new InterruptedIOException("interrupted while reading shards");
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RuntimeException cause
                     ? cause
-                    : new IllegalStateException("a fetch broke off", e.getCause());
+                    : new IllegalStateException("chunk fetch failed unexpectedly", e.getCause());
         }
     }
 
     /**
-     * Ends the fetch soon and releases what has arrived, unless {@link #await} has handed it out.
-     */
+ * Stops the fetch asynchronously and releases the received bytes, unless {@link #await} has already returned them.
+ */
     void cancel() {
         if (handedOut) {
             return;
@@ -151,7 +151,7 @@ final class ChunkFetch implements Runnable {
                     reading.forEach(read -> read.late |= now - read.startedNanos >= lateNanos);
                 } else if (!accept(answer)) {
                     throw new IngestException(
-                            IngestException.Kind.UNREADABLE, "the read of " + chunk() + " ended");
+                            IngestException.Kind.UNREADABLE, "the read of " + chunk() + " was cancelled");
                 }
             }
             result.complete(assemble());
@@ -161,14 +161,14 @@ final class ChunkFetch implements Runnable {
         } catch (IngestException e) {
             result.completeExceptionally(e);
         } catch (RuntimeException | Error e) {
-            LOG.error("fetching {} broke off", chunk(), e);
+            LOG.error("fetch of {} failed unexpectedly", chunk(), e);
             result.completeExceptionally(e);
         } finally {
             for (Answer rest : mailbox.close()) {
                 ReferenceCountUtil.safeRelease(rest.bytes());
             }
             pieces.forEach(piece -> piece.bytes().release());
-            reading.forEach(read -> read.future.cancel(false)); // nobody waits for it any more
+            reading.forEach(read -> read.future.cancel(false)); // the results are no longer needed
         }
     }
 
@@ -177,7 +177,9 @@ final class ChunkFetch implements Runnable {
                 || family.sources(need.index(), othersWith(need), new BitSet()).isPresent();
     }
 
-    /** The piece of the shard itself, if it is there. */
+    /**
+ * Returns the piece read from the range's own shard, or null if it has not arrived.
+ */
     private @Nullable Piece direct(ShardRange need) {
         for (Piece piece : pieces) {
             if (piece.range().index() == need.index() && piece.range().spans(need)) {
@@ -187,7 +189,9 @@ final class ChunkFetch implements Runnable {
         return null;
     }
 
-    /** Other shards whose bytes in the columns of the need are there. */
+    /**
+ * Returns the other shards whose received bytes cover the range.
+ */
     private BitSet othersWith(ShardRange need) {
         BitSet found = new BitSet();
         for (Piece piece : pieces) {
@@ -199,7 +203,9 @@ final class ChunkFetch implements Runnable {
         return found;
     }
 
-    /** Starts what it takes so that the need will be settled if all that is not late answers. */
+    /**
+ * Starts enough reads to satisfy the range, assuming that every read that is not late succeeds.
+ */
     private void expect(ShardRange need) {
         if (direct(need) != null || isReading(need.index(), need)) {
             return;
@@ -219,7 +225,9 @@ final class ChunkFetch implements Runnable {
         }
     }
 
-    /** Reads what settles the need with the hopeful ones or, when nothing does, all there are. */
+    /**
+ * Reads enough additional shards to satisfy the range together with the expected ones. If no set is enough, reads all candidates and returns false.
+ */
     private boolean startOthers(
             ShardRange need, BitSet hopeful, IntFunction<@Nullable NodeInfo> nodes) {
         BitSet askable = new BitSet();
@@ -242,7 +250,9 @@ final class ChunkFetch implements Runnable {
                         !read.late && read.range.index() == index && read.range.spans(columns));
     }
 
-    /** Asks the node, unless there is none or it has been asked for this already. */
+    /**
+ * Starts a read, unless the node is null or the same read is already in flight.
+ */
     private boolean start(ShardRange range, @Nullable NodeInfo node) {
         if (node == null || isAsked(range, node)) {
             return false;
@@ -268,7 +278,9 @@ final class ChunkFetch implements Runnable {
                                 && read.range.spans(range));
     }
 
-    /** Takes an answer in; false when it is the word to stop. */
+    /**
+ * Processes a response. Returns false if it is the cancellation signal.
+ */
     private boolean accept(Answer answer) {
         Read read = answer.read();
         if (read == null) {
@@ -290,7 +302,7 @@ final class ChunkFetch implements Runnable {
         Throwable cause =
                 failure instanceof CompletionException wrapped ? wrapped.getCause() : failure;
         ShardId shard = new ShardId(chunk(), read.range.index());
-        LOG.debug("{} of {} did not come", shard, read.node.id(), cause);
+        LOG.debug("failed to read {} from {}", shard, read.node.id(), cause);
         if (cause instanceof ShardException e) {
             switch (e.failure()) {
                 case NOT_FOUND -> parts.reports().missing(shard, read.node.id());
@@ -302,7 +314,9 @@ final class ChunkFetch implements Runnable {
         }
     }
 
-    /** One buffer a need: what came, or what is rebuilt of what came. */
+    /**
+ * Returns one buffer per needed range, either as received or reconstructed.
+ */
     private ChunkPieces assemble() {
         List<ByteBuf> out = new ArrayList<>(needs.size());
         try {
@@ -340,14 +354,18 @@ final class ChunkFetch implements Runnable {
         }
     }
 
-    /** The bytes of the piece in the columns of the need; no reference of its own. */
+    /**
+ * Returns an unretained slice of the piece that covers the range.
+ */
     private static ByteBuf columns(Piece piece, ShardRange need) {
         ByteBuf bytes = piece.bytes();
         return bytes.slice(
                 bytes.readerIndex() + need.offset() - piece.range().offset(), need.length());
     }
 
-    /** Indexes of the shards of which bytes came. */
+    /**
+ * Returns the indexes of the shards from which bytes were received.
+ */
     private List<Integer> answered() {
         return pieces.stream().map(piece -> piece.range().index()).distinct().sorted().toList();
     }
@@ -357,15 +375,7 @@ final class ChunkFetch implements Runnable {
         int k = location.scheme().readQuorum();
         return new IngestException(
                 IngestException.Kind.UNREADABLE,
-                "chunk %d of %s: %d of %d shards answer, %s"
-                        .formatted(
-                                chunk().index(),
-                                chunk().stream(),
-                                answered,
-                                family.totalShards(),
-                                answered < k
-                                        ? k + " are needed"
-                                        : "which " + family.label() + " cannot decode"));
+                "chunk %d of %s: %d of %d shards are readable, %s".formatted(chunk().index(), chunk().stream(), answered, family.totalShards(), answered < k ? k + " are needed" : "which " + family.label() + " cannot decode"));
     }
 
     private ChunkId chunk() {

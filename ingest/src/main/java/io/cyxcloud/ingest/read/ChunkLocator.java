@@ -10,11 +10,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Looks up where chunks are, a batch ahead, so that a long read asks the metadata seldom. Used by
- * one thread, for ascending chunks.
+ * Looks up chunk locations in batches, so that a long read needs few metadata queries. Chunks must be requested in ascending order. Not thread-safe.
  */
 final class ChunkLocator {
-    /** 64 chunks of 4 MiB: a question every 256 MiB; an answer of about 64 KiB. */
+    /**
+ * With 4 MiB chunks, this is one query per 256 MiB and a response of about 64 KiB.
+ */
     private static final int BATCH = 64;
 
     private final ChunkDirectory directory;
@@ -26,8 +27,9 @@ final class ChunkLocator {
     private int batchEnd;
 
     /**
-     * @param end one past the last byte that is read, from the start of the first stream
-     */
+ * Creates a locator for one read.
+ * @param end the end of the read (exclusive), counted from the start of the first stream
+ */
     ChunkLocator(
             ChunkDirectory directory,
             List<StreamManifest> streams,
@@ -40,10 +42,9 @@ final class ChunkLocator {
     }
 
     /**
-     * Where the chunk is.
-     *
-     * @throws IngestException {@code UNREADABLE} when the log knows nothing of it
-     */
+ * Returns the location of a chunk.
+ * @throws IngestException {@code UNREADABLE} if the event log has no placement for it
+ */
     ChunkLocation locate(int streamIndex, int chunk) {
         StreamManifest stream = streams.get(streamIndex);
         if (streamIndex != batchStream || chunk >= batchEnd) {
@@ -59,13 +60,14 @@ final class ChunkLocator {
         if (location == null) {
             throw new IngestException(
                     IngestException.Kind.UNREADABLE,
-                    "chunk %d of %s: the log has no placement of it"
-                            .formatted(chunk, stream.stream()));
+                    "chunk %d of %s has no placement in the event log".formatted(chunk, stream.stream()));
         }
         return location;
     }
 
-    /** The last chunk of the stream that the read touches. */
+    /**
+ * Returns the last chunk of the stream that the read touches.
+ */
     private int lastChunk(int streamIndex) {
         long before = 0;
         for (int i = 0; i < streamIndex; i++) {

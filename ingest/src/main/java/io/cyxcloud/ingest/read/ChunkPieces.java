@@ -6,8 +6,7 @@ import io.netty.util.ReferenceCountUtil;
 import java.util.List;
 
 /**
- * The needed bytes of a chunk: one buffer for each range of a shard, in order of shard, so that
- * they are consecutive bytes of the sealed chunk. Used by one thread at a time, which closes it.
+ * The fetched bytes of a chunk, with one buffer per shard range. The buffers are in shard order, so they form consecutive bytes of the encrypted chunk. Must be closed. Not thread-safe.
  */
 final class ChunkPieces implements AutoCloseable {
     private final List<ShardRange> ranges;
@@ -16,10 +15,9 @@ final class ChunkPieces implements AutoCloseable {
     private boolean closed;
 
     /**
-     * Takes over the pieces: piece i has the bytes of range i.
-     *
-     * @param sources indexes of the shards of which bytes came
-     */
+ * Takes ownership of the pieces. Piece i holds the bytes of range i.
+ * @param sources indexes of the shards from which bytes were received
+ */
     ChunkPieces(List<ShardRange> ranges, List<ByteBuf> pieces, List<Integer> sources) {
         this.ranges = ranges;
         this.pieces = pieces;
@@ -27,10 +25,9 @@ final class ChunkPieces implements AutoCloseable {
     }
 
     /**
-     * Copies sealed bytes.
-     *
-     * @param offset from the first byte of the first range on
-     */
+ * Copies encrypted bytes into an array.
+ * @param offset relative to the first byte of the first range
+ */
     void copy(int offset, byte[] into, int length) {
         int at = offset;
         int done = 0;
@@ -47,12 +44,16 @@ final class ChunkPieces implements AutoCloseable {
         }
     }
 
-    /** Piece {@code index}; the pieces keep their reference. */
+    /**
+ * Returns piece {@code index} without retaining it.
+ */
     ByteBuf piece(int index) {
         return pieces.get(index);
     }
 
-    /** Indexes of the shards of which bytes came, whether or not a piece is made of them. */
+    /**
+ * Returns the indexes of all shards from which bytes were received, including unused ones.
+ */
     List<Integer> sources() {
         return sources;
     }

@@ -12,9 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 
 /**
- * Finds out which shards do not have the bytes that their nodes once took: for when a chunk's bytes
- * passed every checksum on the way and still do not match the tag. Reads every shard of the chunk,
- * one after the other, and compares its hash with the one noted when it was stored. Stateless.
+ * Identifies corrupt shards when a chunk passes every transport checksum but fails authentication. Reads each shard of the chunk in turn and compares its hash with the hash recorded when it was stored. Stateless.
  */
 final class CorruptionTrace {
     private final ReaderParts parts;
@@ -23,7 +21,9 @@ final class CorruptionTrace {
         this.parts = parts;
     }
 
-    /** The shards that are not what was stored; each has been reported. */
+    /**
+ * Reports and returns the shards that do not match their recorded hash.
+ */
     Set<ShardSources.Bad> badShards(ChunkLocation location) {
         Set<ShardSources.Bad> bad = new HashSet<>();
         for (ShardLocation shard : location.shards()) {
@@ -48,9 +48,9 @@ final class CorruptionTrace {
                 bytes.release();
             }
         } catch (CompletionException e) {
-            return true; // nothing to compare; the fetch itself finds another source
+            return true; // nothing to compare; the fetch will use another source
         }
-        parts.reports().corrupt(id, node.id(), "the bytes read do not match the hash as stored");
+        parts.reports().corrupt(id, node.id(), "the bytes read do not match the stored hash");
         return false;
     }
 }

@@ -30,9 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rebuilds shards with the machinery of reads: a fetch that may not use the shards themselves, and
- * reads the others that it takes once: k, or one local group's. A shard that another node has as
- * well, as a draining one does, is copied from there; what is copied is held against its hash.
+ * Rebuilds shards using the read path. A fetch that excludes the lost shards reads the sources once: k shards, or one local group. If another node, such as a draining one, still has the shard, it is copied from there and verified against its hash.
  */
 public final class FetchingRebuilder implements ShardRebuilder {
     private static final Logger LOG = LoggerFactory.getLogger(FetchingRebuilder.class);
@@ -40,10 +38,9 @@ public final class FetchingRebuilder implements ShardRebuilder {
     private final ReaderParts parts;
 
     /**
-     * What the node has of a shard.
-     *
-     * @param recorded the hash that it was stored with; null when the node has nothing of it
-     */
+ * The state of a shard on the target node.
+ * @param recorded the hash that the shard was stored with, or null if the node has no record of it
+ */
     private record Found(boolean sound, @Nullable Bytes recorded) {
         static final Found NOTHING = new Found(false, null);
     }
@@ -99,9 +96,8 @@ public final class FetchingRebuilder implements ShardRebuilder {
     }
 
     /**
-     * All at once; where the code has local groups and that does not work, each by itself: what one
-     * lacks, another does not need.
-     */
+ * Rebuilds all lost shards together. If that fails for a code with local groups, rebuilds each shard separately, because they may need different sources.
+ */
     private void rebuildOrEach(
             ChunkLocation location,
             Map<Integer, NodeInfo> targets,
@@ -162,10 +158,9 @@ public final class FetchingRebuilder implements ShardRebuilder {
     }
 
     /**
-     * Pushes the shard as another node has it.
-     *
-     * @return whether that is its outcome; otherwise it is to be rebuilt
-     */
+ * Copies the shard from another node that stores it.
+ * @return true if an outcome was recorded, false if the shard must be reconstructed
+ */
     private boolean copy(
             ChunkLocation location,
             int index,
@@ -186,7 +181,7 @@ public final class FetchingRebuilder implements ShardRebuilder {
                     parts.directory()
                             .node(other.node())
                             .filter(node -> node.health().answers())
-                            .map(node -> whole(shard, node, location.shardSizeBytes()))
+                            .map(node -> readVerified(shard, node, location.shardSizeBytes()))
                             .orElse(null);
             if (bytes == null) {
                 continue;
@@ -204,8 +199,10 @@ public final class FetchingRebuilder implements ShardRebuilder {
         return false;
     }
 
-    /** All of a shard, if the node gives it and it matches its hash; the caller releases it. */
-    private @Nullable ByteBuf whole(ShardId shard, NodeInfo node, int sizeBytes) {
+    /**
+ * Reads a complete shard, which the caller must release. Returns null if the read fails or the hash does not match.
+ */
+    private @Nullable ByteBuf readVerified(ShardId shard, NodeInfo node, int sizeBytes) {
         try {
             Bytes recorded = parts.transport().stat(node, shard).join().blake3();
             ByteBuf bytes = parts.transport().get(node, shard, 0, sizeBytes).join();
@@ -214,12 +211,14 @@ public final class FetchingRebuilder implements ShardRebuilder {
             }
             bytes.release();
         } catch (CompletionException e) {
-            LOG.debug("{} is not copied from {}", shard, node.id(), e);
+            LOG.debug("cannot copy {} from {}", shard, node.id(), e);
         }
         return null;
     }
 
-    /** Pushes what was rebuilt, unless it is not what the node once acknowledged. */
+    /**
+ * Pushes the shard, unless its hash differs from the one that the node recorded earlier.
+ */
     private Outcome store(
             ShardId shard,
             NodeInfo target,
@@ -228,7 +227,7 @@ public final class FetchingRebuilder implements ShardRebuilder {
             List<Integer> sources) {
         Bytes hash = Blake3.hash(rebuilt.nioBuffer());
         if (recorded != null && !recorded.equals(hash)) {
-            return new Outcome.Doubtful("what was rebuilt has another hash than was recorded");
+            return new Outcome.Doubtful("the rebuilt shard does not match the recorded hash");
         }
         int sizeBytes = rebuilt.readableBytes();
         try {
@@ -240,11 +239,9 @@ public final class FetchingRebuilder implements ShardRebuilder {
     }
 
     /**
-     * What is there of the shard. A node that does not answer gets nothing, and nothing is read for
-     * it.
-     *
-     * @throws ShardException when it does not answer
-     */
+ * Checks the shard's state on the target node. No sources are read for a target that does not respond.
+ * @throws ShardException if the node does not respond
+ */
     private Found find(ShardId shard, NodeInfo target, int sizeBytes) {
         Bytes recorded = null;
         try {
@@ -276,6 +273,6 @@ public final class FetchingRebuilder implements ShardRebuilder {
     private static ShardException shardException(CompletionException e) {
         return e.getCause() instanceof ShardException cause
                 ? cause
-                : new ShardException(ShardFailure.UNAVAILABLE, "no answer", e);
+                : new ShardException(ShardFailure.UNAVAILABLE, "no response", e);
     }
 }

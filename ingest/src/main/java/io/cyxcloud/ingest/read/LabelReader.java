@@ -9,17 +9,18 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads what chunks say of their stream: for when nothing else does. Thread-safe. */
+/**
+ * Reads the stream labels stored in chunks, for recovery after metadata is lost. Thread-safe.
+ */
 public final class LabelReader {
     private final ReaderParts parts;
     private final LabelSealer labels;
 
     /**
-     * What a chunk says.
-     *
-     * @param plainBytes its plaintext
-     * @param last whether its stream ends with it
-     */
+ * A chunk's label and footer.
+ * @param plainBytes the plaintext length of the chunk
+ * @param last whether this is the last chunk of its stream
+ */
     public record LabelledChunk(StreamLabel label, int plainBytes, boolean last) {}
 
     LabelReader(ReaderParts parts, LabelSealer labels) {
@@ -28,12 +29,10 @@ public final class LabelReader {
     }
 
     /**
-     * Reads the end of a chunk.
-     *
-     * @return empty when it has no label, or another code than its location says
-     * @throws io.cyxcloud.ingest.IngestException {@code UNREADABLE}; {@code KEY} when its label is
-     *     sealed by a key that is not there
-     */
+ * Reads the label at the end of a chunk.
+ * @return empty if the chunk has no label, or was encoded with a different scheme than {@code location} states
+ * @throws io.cyxcloud.ingest.IngestException {@code UNREADABLE}, or {@code KEY} if the label is encrypted with an unknown key
+ */
     public Optional<LabelledChunk> read(ChunkLocation location) throws IOException {
         int end = location.shardSizeBytes() * location.scheme().dataShards();
         int footerAt = end - LabelFooter.BYTES;

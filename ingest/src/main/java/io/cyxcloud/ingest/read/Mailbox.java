@@ -7,14 +7,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue that can be closed, so that what arrives too late stays with the sender. Thread-safe;
- * bounded by what the owner asked for.
+ * A closeable queue. After it is closed, senders keep ownership of their messages. Its size is bounded by the number of requests that the owner has issued. Thread-safe.
  */
 final class Mailbox<T> {
     private final LinkedBlockingQueue<T> queue = new LinkedBlockingQueue<>();
     private boolean closed;
 
-    /** Whether the mailbox took it; otherwise the sender still owns it. */
+    /**
+ * Returns whether the message was accepted. If not, the sender still owns it.
+ */
     synchronized boolean offer(T letter) {
         return !closed && queue.offer(letter);
     }
@@ -23,7 +24,9 @@ final class Mailbox<T> {
         return queue.poll(timeoutNanos, TimeUnit.NANOSECONDS);
     }
 
-    /** Takes no more, and hands out what nobody has polled. */
+    /**
+ * Stops accepting messages and returns those that were not polled.
+ */
     synchronized List<T> close() {
         closed = true;
         List<T> rest = new ArrayList<>();

@@ -15,7 +15,9 @@ import io.cyxcloud.ingest.shards.Workspace;
 import java.io.IOException;
 import java.util.List;
 
-/** Reads streams: see {@link RangeRead}. Thread-safe. */
+/**
+ * Reads streams by running a {@link RangeRead} per call. Thread-safe.
+ */
 public final class PrefetchingReader implements StreamReader {
     private final IngestConfig config;
     private final KeyRing ring;
@@ -59,7 +61,9 @@ public final class PrefetchingReader implements StreamReader {
         return new PrefetchingReader(config, ring, choice.of(ring), parts);
     }
 
-    /** Reads what chunks say of their streams. */
+    /**
+ * Returns a reader for the stream labels stored in chunks.
+ */
     public LabelReader labels() {
         return new LabelReader(parts, new LabelSealer(ring));
     }

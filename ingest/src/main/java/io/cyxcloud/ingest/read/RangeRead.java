@@ -21,17 +21,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One read of a range: a few chunks are fetched ahead while the first of them is opened and written
- * to the sink by the caller's thread, which owns all state here.
- *
- * <p>The chunk at the head waits for its memory; those behind it are only fetched where memory is
- * free. So a read that waits holds nothing; nor does one whose sink waits, where memory is scarce.
+ * Performs one range read. A few chunks are prefetched while the calling thread decrypts the first and writes it to the sink. That thread owns all state.
+ * 
+ * <p>Only the first chunk waits for memory. Later chunks are prefetched only if memory is spare, so a read that waits for memory holds none. While memory is scarce, a read that is blocked on its sink also releases its memory.
  */
 final class RangeRead {
-    /** A chunk to be read. */
     private record Planned(ChunkSlice slice, ChunkLocation location, List<ShardRange> needs) {}
 
-    /** A chunk under way, with the memory it may take. */
+    /**
+ * An in-flight chunk fetch and its memory reservation.
+ */
     private record Ahead(Planned planned, ByteBudget.Lease lease, ChunkFetch fetch) {}
 
     private final List<StreamManifest> streams;
@@ -66,7 +65,9 @@ final class RangeRead {
         planRest();
     }
 
-    /** Begins behind what was handed on; nothing is under way. */
+    /**
+ * Restarts planning after the delivered bytes. No fetch may be in flight.
+ */
     private void planRest() {
         cursor = new SliceCursor(plans, offset + handedBytes, length - handedBytes);
         locator = new ChunkLocator(parts.directory(), streams, plans, offset + length);
@@ -135,8 +136,7 @@ final class RangeRead {
         if (tailBytes < 0) {
             throw new IngestException(
                     IngestException.Kind.CORRUPT,
-                    "chunk %s: %d bytes by its placement, %d by its manifest"
-                            .formatted(location.chunk(), location.lengthBytes(), sealedBytes));
+                    "chunk %s has %d bytes according to its placement but %d according to its manifest".formatted(location.chunk(), location.lengthBytes(), sealedBytes));
         }
         var geometry = new ChunkGeometry(chunkBytes, location.scheme().dataShards(), tailBytes);
         return new Planned(slice, location, geometry.shardRanges(slice.from(), slice.to()));
@@ -178,7 +178,9 @@ final class RangeRead {
                 : Math.max(0, segment * ChunkPlan.SEGMENT_BYTES - slice.from());
     }
 
-    /** The receiver takes nothing: where memory is scarce, the rest is fetched when it does. */
+    /**
+ * Handles backpressure from the sink. If memory is scarce, drops the fetched data, which is fetched again when the sink resumes.
+ */
     private void giveBack(ChunkPieces pieces) {
         if (parts.workspace().budget().isScarce()) {
             pieces.close();
@@ -186,7 +188,9 @@ final class RangeRead {
         }
     }
 
-    /** A tag did not match though every checksum did: some shard is not what was stored. */
+    /**
+ * Handles a tag mismatch that no checksum detected by locating the corrupt shards and fetching again without them.
+ */
     private void handAgain(Planned planned, int segment, SegmentOpener opener, BodySink sink)
             throws IOException {
         Set<ShardSources.Bad> bad = new CorruptionTrace(parts).badShards(planned.location());
@@ -198,7 +202,6 @@ final class RangeRead {
         }
         throw new IngestException(
                 IngestException.Kind.CORRUPT,
-                "segment %d of chunk %s does not match its tag"
-                        .formatted(segment, planned.location().chunk()));
+                "segment %d of chunk %s does not match its authentication tag".formatted(segment, planned.location().chunk()));
     }
 }

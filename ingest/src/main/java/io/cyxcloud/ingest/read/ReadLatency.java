@@ -5,11 +5,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * When a shard read is late: three times the p95 of the last 256 reads, within bounds. Thread-safe,
- * lock-free; the p95 is recomputed every 32 reads.
+ * Computes the hedge delay for shard reads: three times the p95 of the last 256 reads, clamped to the configured bounds. The p95 is recomputed every 32 reads. Thread-safe and lock-free.
  */
 final class ReadLatency {
-    private static final int WINDOW = 256; // a power of two
+    private static final int WINDOW = 256; // must be a power of two
     private static final int RECOMPUTE_EVERY = 32;
 
     private final long minNanos;
@@ -21,7 +20,7 @@ final class ReadLatency {
     ReadLatency(int minMs, int maxMs) {
         this.minNanos = minMs * 1_000_000L;
         this.maxNanos = maxMs * 1_000_000L;
-        // nothing is known yet: connections and code are cold, and a hedge costs a read
+        // Start at the maximum, because connections and code are still cold and each hedge costs a read.
         this.lateNanos = maxNanos;
     }
 

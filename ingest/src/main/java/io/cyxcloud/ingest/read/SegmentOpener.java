@@ -14,15 +14,17 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Opens the segments of one stream and hands their plaintext on. Segments pass through two arrays:
- * the JDK's AES-GCM is twice as fast on arrays as on direct buffers. Used by one thread, which
- * closes it to overwrite the key.
+ * Decrypts the segments of one stream and writes their plaintext to a sink. Segments are copied through two arrays, because the JDK's AES-GCM is twice as fast on arrays as on direct buffers. Closing it overwrites the key. Not thread-safe.
  */
 final class SegmentOpener implements AutoCloseable {
-    /** Four segments a write: less overhead, and the first bytes are still soon on their way. */
+    /**
+ * Four segments per write reduce overhead while keeping the time to first byte low.
+ */
     private static final int WRITE_BYTES = 4 * ChunkPlan.SEGMENT_BYTES;
 
-    /** {@link #open} opened all. */
+    /**
+ * Returned by {@link #open} when every segment was decrypted.
+ */
     static final int ALL_OPENED = -1;
 
     private final ChunkPlan plan;
@@ -43,14 +45,11 @@ final class SegmentOpener implements AutoCloseable {
     }
 
     /**
-     * Opens the segments of a slice and writes the bytes of the slice.
-     *
-     * @param pieces the sealed segments of the slice; who closes them while the sink waits has it
-     *     end there
-     * @param firstSegment segment of the chunk to begin with
-     * @return {@link #ALL_OPENED}, or the first segment that was not: its tag does not match, or
-     *     the pieces are closed. What is before it was written
-     */
+ * Decrypts the segments of a slice and writes the slice's bytes to the sink.
+ * @param pieces the slice's encrypted segments; closing them while the sink blocks stops the call
+ * @param firstSegment the chunk's segment to start with
+ * @return {@link #ALL_OPENED}, or the first segment that was not decrypted because its tag did not match or the pieces were closed; all earlier segments were written
+ */
     int open(ChunkSlice slice, ChunkPieces pieces, int firstSegment, BodySink sink)
             throws IOException {
         ChunkGeometry geometry = new ChunkGeometry(plan.chunkLengthBytes(slice.chunkIndex()), 1);

@@ -14,12 +14,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes that may have each shard of a chunk, best first: those that acknowledged it before
- * those that were only asked to take it; and, apart from them, those that the cluster map says do
- * not answer, for when nothing else is left. Used by one thread.
+ * Ranks the nodes that may store each shard of a chunk. Nodes that acknowledged the shard come before nodes that were only sent it. Nodes that the cluster map shows as unreachable are kept separately as a last resort. Not thread-safe.
  */
 final class ShardSources {
-    /** A shard on a node that must not be read: it was found corrupt. */
+    /**
+ * A copy of a shard that must not be read because it was found to be corrupt.
+ */
     record Bad(int index, NodeId node) {}
 
     private final List<Deque<NodeInfo>> likely = new ArrayList<>();
@@ -37,17 +37,23 @@ final class ShardSources {
                 .forEach(shard -> directory.node(shard.node()).ifPresent(n -> add(shard, n)));
     }
 
-    /** The best node that has not failed, of those that are likely to answer. */
+    /**
+ * Returns the best remaining node that is considered reachable, or null.
+ */
     @Nullable NodeInfo likely(int index) {
         return likely.get(index).peek();
     }
 
-    /** The same, of those that are not. */
+    /**
+ * Returns the best remaining node that is considered unreachable, or null.
+ */
     @Nullable NodeInfo unlikely(int index) {
         return unlikely.get(index).peek();
     }
 
-    /** The node did not give the shard: it is not asked for it again. */
+    /**
+ * Removes a node that failed to return the shard, so that it is not tried again.
+ */
     void failed(int index, NodeInfo node) {
         likely.get(index).remove(node);
         unlikely.get(index).remove(node);

@@ -15,14 +15,14 @@ import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * A key that a client brings with each request and that is kept nowhere. Each data key is wrapped
- * by a key of its own, HKDF-SHA256 (RFC 5869) of the client's with the nonce prefix as salt, so
- * that one key may wrap any number. Thread-safe.
+ * A key that the client sends with each request and that is never stored. Each data key is wrapped with its own key, derived from the client's key by HKDF-SHA256 (RFC 5869) with the nonce prefix as salt. One client key can therefore wrap any number of data keys. Thread-safe.
  */
 public final class ClientKey implements KeyProvider {
     public static final int KEY_BYTES = 32;
 
-    /** In the place of a key-encryption key's id. */
+    /**
+ * Stored in place of a key-encryption key id.
+ */
     private static final String ID = "client";
 
     private static final String TO_WRAP = "cyx-client wrap";
@@ -34,18 +34,19 @@ public final class ClientKey implements KeyProvider {
     private final SecretKey key;
 
     /**
-     * Copies the key.
-     *
-     * @param key {@link #KEY_BYTES} of them
-     */
+ * Copies the key.
+ * @param key exactly {@link #KEY_BYTES} bytes
+ */
     public ClientKey(byte[] key) {
         if (key.length != KEY_BYTES) {
-            throw new IllegalArgumentException("a key of " + key.length + " bytes");
+            throw new IllegalArgumentException("invalid key length: " + key.length + " bytes");
         }
         this.key = new SecretKeySpec(key, "AES");
     }
 
-    /** What is written of the key, so that another one can be told from it. */
+    /**
+ * Returns a salted fingerprint that is stored to detect a wrong key later.
+ */
     public Encryption.ByClientKey mark() {
         byte[] salt = new byte[SALT_BYTES];
         RANDOM.nextBytes(salt);
@@ -53,7 +54,9 @@ public final class ClientKey implements KeyProvider {
                 Bytes.copyOf(salt), Bytes.copyOf(derive(salt, TO_CHECK, CHECK_BYTES)));
     }
 
-    /** Whether it is the key that the mark was made of. */
+    /**
+ * Returns whether the fingerprint was derived from this key.
+ */
     public boolean made(Encryption.ByClientKey mark) {
         return MessageDigest.isEqual(
                 derive(mark.salt().toArray(), TO_CHECK, CHECK_BYTES), mark.check().toArray());
@@ -69,7 +72,7 @@ public final class ClientKey implements KeyProvider {
     public DataKey unwrap(WrappedKey wrapped) {
         if (!wrapped.kekId().equals(ID)) {
             throw new IngestException(
-                    IngestException.Kind.KEY, "wrapped under " + wrapped.kekId() + ", no client's");
+                    IngestException.Kind.KEY, "the data key is wrapped with " + wrapped.kekId() + ", not with a client key");
         }
         return KeyWrap.unwrap(wrapping(wrapped.noncePrefix()), "", wrapped);
     }
@@ -93,7 +96,7 @@ public final class ClientKey implements KeyProvider {
                                     .thenExpand(
                                             purpose.getBytes(StandardCharsets.US_ASCII), bytes));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this JVM has no HKDF-SHA256", e);
+            throw new IllegalStateException("this JVM does not support HKDF-SHA256", e);
         }
     }
 

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import javax.crypto.SecretKey;
 
 /**
- * A 256-bit AES key whose bytes are overwritten when it is closed. Used by one thread at a time.
+ * A 256-bit AES key whose bytes are overwritten when it is closed. Not thread-safe.
  */
 public final class DataKey implements SecretKey, AutoCloseable {
     private static final long serialVersionUID = 1L;
@@ -19,7 +19,7 @@ public final class DataKey implements SecretKey, AutoCloseable {
 
     private DataKey(byte[] content) {
         if (content.length != KEY_BYTES) {
-            throw new IllegalArgumentException("a key of " + content.length + " bytes");
+            throw new IllegalArgumentException("invalid key length: " + content.length + " bytes");
         }
         this.content = content;
     }
@@ -30,7 +30,9 @@ public final class DataKey implements SecretKey, AutoCloseable {
         return new DataKey(content);
     }
 
-    /** Takes over the array: it is overwritten when the key is closed. */
+    /**
+ * Takes ownership of the array, which is overwritten when the key is closed.
+ */
     static DataKey owning(byte[] content) {
         return new DataKey(content);
     }
@@ -45,7 +47,9 @@ public final class DataKey implements SecretKey, AutoCloseable {
         return "RAW";
     }
 
-    /** A copy; the cipher that asks for it overwrites it. */
+    /**
+ * Returns a copy, which the calling cipher overwrites after use.
+ */
     @Override
     public byte[] getEncoded() {
         if (destroyed) {

@@ -12,14 +12,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Wraps data keys under the keys of a {@link KeyFile}, which is looked at again while it is used:
- * what `cyxcloud keys` changes holds within a second. Thread-safe.
+ * Wraps data keys with the keys of a {@link KeyFile}. The file is polled during use, so changes made by {@code cyxcloud keys} take effect within a second. Thread-safe.
  */
 public final class FileKeyProvider implements KeyRing {
     private static final Logger LOG = LoggerFactory.getLogger(FileKeyProvider.class);
     private static final long LOOK_EVERY_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** Which file it was: one that is put in its place is another. */
+    /**
+ * Identifies one version of the file. Replacing the file changes the stamp.
+ */
     private record Stamp(@Nullable Object file, long modifiedMs, long sizeBytes) {
         static final Stamp GONE = new Stamp(null, 0, 0);
 
@@ -52,25 +53,23 @@ public final class FileKeyProvider implements KeyRing {
                 return file;
             });
         }
-        Stamp stamp = Stamp.of(file); // before it is read: a change after that is noticed
+        Stamp stamp = Stamp.of(file); // taken before the read, so that a later change is detected
         this.known = new Known(read(), stamp, System.nanoTime());
     }
 
     /**
-     * Reads a key file that is not locked, or makes it, mode 600, when it is not there.
-     *
-     * @throws IngestException {@code KEY} when others may read the file, or it is locked or damaged
-     */
+ * Opens an unlocked key file, creating it with mode 600 if it does not exist.
+ * @throws IngestException {@code KEY} if the file is readable by other users, locked or damaged
+ */
     public static FileKeyProvider open(Path file) throws IOException {
         return new FileKeyProvider(file, null);
     }
 
     /**
-     * Reads a key file that a passphrase unlocks, or makes it when it is not there.
-     *
-     * @param passphrase the file with it
-     * @throws IngestException {@code KEY} also when the passphrase is another one
-     */
+ * Opens a passphrase-protected key file, creating it if it does not exist.
+ * @param passphrase the file that contains the passphrase
+ * @throws IngestException {@code KEY} if the file is unusable or the passphrase is wrong
+ */
     public static FileKeyProvider open(Path file, Path passphrase) throws IOException {
         return new FileKeyProvider(file, passphrase);
     }
@@ -91,7 +90,9 @@ public final class FileKeyProvider implements KeyRing {
         return new Named(name, context);
     }
 
-    /** One key in one context. */
+    /**
+ * A named key bound to one encryption context.
+ */
     private final class Named implements KeyProvider {
         private final String name;
         private final String context;
@@ -111,7 +112,7 @@ public final class FileKeyProvider implements KeyRing {
         public DataKey unwrap(WrappedKey wrapped) {
             KeySet keys = keys();
             if (!keys.has(wrapped.kekId())) {
-                keys = look(); // another gateway may have seen a new version before this one
+                keys = look(); // another gateway may have loaded a new key version first
             }
             KeySet.Version by = keys.unwrapping(name, wrapped.kekId());
             return KeyWrap.unwrap(by.key(), context, wrapped);
@@ -123,7 +124,9 @@ public final class FileKeyProvider implements KeyRing {
         return System.nanoTime() - now.lookedNs < LOOK_EVERY_NS ? now.keys : look();
     }
 
-    /** What the file holds; what it held before, while it cannot be used. */
+    /**
+ * Returns the file's current keys, or the previous keys if the file is unusable.
+ */
     private synchronized KeySet look() {
         Known before = known;
         Stamp stamp = Stamp.of(file);
@@ -131,9 +134,9 @@ public final class FileKeyProvider implements KeyRing {
         if (!stamp.equals(before.stamp)) {
             try {
                 keys = read();
-                LOG.info("{} has changed: its keys hold from now on", file);
+                LOG.info("reloaded keys from changed file {}", file);
             } catch (IOException | IngestException e) {
-                LOG.error("{} has changed, the keys from before stay: {}", file, e.getMessage());
+                LOG.error("cannot reload changed key file {}, keeping the previous keys: {}", file, e.getMessage());
             }
         }
         known = new Known(keys, stamp, System.nanoTime());

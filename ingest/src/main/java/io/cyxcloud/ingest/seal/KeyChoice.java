@@ -1,19 +1,24 @@
 package io.cyxcloud.ingest.seal;
 
-/** Which key wraps and unwraps the data keys of one body. */
+/**
+ * Selects the key that wraps and unwraps the data keys of one body.
+ */
 @FunctionalInterface
 public interface KeyChoice {
-    /** The cluster's own. */
+    /**
+ * Selects the cluster's master key.
+ */
     KeyChoice USUAL = keys -> keys;
 
     /**
-     * The one that was chosen.
-     *
-     * @throws io.cyxcloud.ingest.IngestException what {@link KeyRing#named} throws
-     */
+ * Returns the selected key.
+ * @throws io.cyxcloud.ingest.IngestException as for {@link KeyRing#named}
+ */
     KeyProvider of(KeyRing keys);
 
-    /** One with a name: see {@link KeyRing#named}. */
+    /**
+ * Selects a named key. See {@link KeyRing#named}.
+ */
     static KeyChoice named(String name, String context) {
         return keys -> keys.named(name, context);
     }

@@ -13,54 +13,56 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file with all key-encryption keys, which only its owner may read: the newest {@code master}
- * ({@link KeyLine}) and, where there are more, a line with the others ({@link KeySetLine}). A
- * passphrase may lock it. Every failure is an {@link IngestException} of kind {@code KEY}.
+ * Reads and writes the file that holds all key-encryption keys. Only its owner may read it. The first line is the newest {@code master} key ({@link KeyLine}), and an optional second line holds the other keys ({@link KeySetLine}). The file may be locked with a passphrase. Every failure is an {@link IngestException} of kind {@code KEY}.
  */
 public final class KeyFile {
     private KeyFile() {}
 
     /**
-     * Makes a file with one key when there is none: locked, when there is a passphrase. When
-     * several processes make it at once, one wins.
-     */
+ * Creates a file with one key if none exists, locked if a passphrase is given. If several processes race, one wins.
+ */
     static void make(Path file, @Nullable Passphrase passphrase) throws IOException {
         if (!Files.exists(file)) {
             SecretFile.createOnce(file, text(KeySet.of(DataKey.fresh()), passphrase));
         }
     }
 
-    /** Puts keys that were recovered into a new file. */
+    /**
+ * Writes recovered keys to a new file.
+ */
     public static void restore(Path file, KeySet keys, @Nullable Passphrase passphrase)
             throws IOException {
         if (Files.exists(file)) {
-            throw KeyLine.failure(file + " is there already: name a new file");
+            throw KeyLine.failure(file + " already exists; specify a new file");
         }
         SecretFile.createOnce(file, text(keys, passphrase));
     }
 
-    /** Writes a share, or another secret of one line, to a new file of mode 600. */
+    /**
+ * Writes a key share or another one-line secret to a new file with mode 600.
+ */
     public static void writeSecret(Path file, String line) throws IOException {
         if (Files.exists(file)) {
-            throw KeyLine.failure(file + " is there already");
+            throw KeyLine.failure(file + " already exists");
         }
         SecretFile.createOnce(file, line + "\n");
     }
 
-    /** Reads the keys of a file that is there. */
+    /**
+ * Reads the keys from an existing file.
+ */
     public static KeySet read(Path file, @Nullable Passphrase passphrase) throws IOException {
         if (!Files.exists(file)) {
-            throw KeyLine.failure(file + " is not there");
+            throw KeyLine.failure(file + " does not exist");
         }
         SecretFile.requireOwnerOnly(file);
         return parse(file, Files.readString(file, StandardCharsets.US_ASCII), passphrase);
     }
 
     /**
-     * Reads what {@link #text} made.
-     *
-     * @param file for messages
-     */
+ * Parses the output of {@link #text}.
+ * @param file used only in error messages
+ */
     static KeySet parse(Path file, String text, @Nullable Passphrase passphrase) {
         List<String> lines = text.lines().toList();
         if (lines.isEmpty() || lines.size() > 2) {
@@ -70,26 +72,34 @@ public final class KeyFile {
         return lines.size() == 1 ? KeySet.of(own) : KeySetLine.read(file, lines.getLast(), own);
     }
 
-    /** The file's text; one line as long as there is nothing but a first key. */
+    /**
+ * Returns the file content, which is a single line if there is only one key version.
+ */
     static String text(KeySet keys, @Nullable Passphrase passphrase) {
         String first = KeyLine.of(keys.newestOwn().key(), passphrase) + "\n";
         return keys.versions().size() == 1 ? first : first + KeySetLine.of(keys) + "\n";
     }
 
-    /** Changes what the file holds, in one step; one after the other where several do. */
+    /**
+ * Updates the keys atomically. Concurrent updates are serialized.
+ */
     public static KeySet change(
             Path file, @Nullable Passphrase passphrase, UnaryOperator<KeySet> change)
             throws IOException {
         return rewrite(file, passphrase, passphrase, change);
     }
 
-    /** Locks an open key file, or gives a locked one a new passphrase; the keys stay the same. */
+    /**
+ * Locks an unlocked key file, or changes the passphrase of a locked one. The keys do not change.
+ */
     public static void lock(Path file, @Nullable Passphrase current, Passphrase next)
             throws IOException {
         rewrite(file, current, next, keys -> keys);
     }
 
-    /** Takes the lock away: from then on whoever can read the file has the keys. */
+    /**
+ * Removes the passphrase. Afterwards, read access to the file is enough to obtain the keys.
+ */
     public static void unlock(Path file, Passphrase current) throws IOException {
         rewrite(file, current, null, keys -> keys);
     }
@@ -101,7 +111,7 @@ public final class KeyFile {
             UnaryOperator<KeySet> change)
             throws IOException {
         if (!Files.exists(file)) {
-            throw KeyLine.failure(file + " is not there");
+            throw KeyLine.failure(file + " does not exist");
         }
         Path turns = file.resolveSibling(file.getFileName() + ".lock");
         try (FileChannel channel =

@@ -12,14 +12,13 @@ import javax.crypto.AEADBadTagException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first line of a key file: its newest key {@code master}. Open, or locked by a passphrase
- * ({@link KeyLock}, AES-256-GCM with the words before the salt as associated data):
- *
+ * The first line of a key file, which holds the newest {@code master} key. It is either unlocked or locked with a passphrase ({@link KeyLock}; AES-256-GCM with the fields before the salt as associated data):
+ * 
  * <pre>
  * cyx-kek-1 &lt;id&gt; &lt;64 hex digits&gt;
  * cyx-kek-2 &lt;id&gt; argon2id m=65536,t=3,p=4 &lt;salt, 32&gt; &lt;nonce 24, key 64, tag 32 hex digits&gt;
  * </pre>
- *
+ * 
  * The id is a hash of the key. Every failure is an {@link IngestException} of kind {@code KEY}.
  */
 final class KeyLine {
@@ -33,7 +32,9 @@ final class KeyLine {
 
     private KeyLine() {}
 
-    /** The line, locked when there is a passphrase. */
+    /**
+ * Formats the line, locked if a passphrase is given.
+ */
     static String of(DataKey key, @Nullable Passphrase passphrase) {
         byte[] content = key.getEncoded();
         try {
@@ -62,10 +63,9 @@ final class KeyLine {
     }
 
     /**
-     * Reads the line of a file.
-     *
-     * @param file for messages
-     */
+ * Parses the line.
+ * @param file used only in error messages
+ */
     static DataKey read(Path file, String line, @Nullable Passphrase passphrase) {
         String[] words = line.split(" ", -1);
         boolean open = words[0].equals(OPEN_FORMAT) && words.length == 3;
@@ -75,10 +75,10 @@ final class KeyLine {
             throw damaged(file);
         }
         if (locked && passphrase == null) {
-            throw failure(file + " is locked: name its passphrase's file (ingest.keyPassphrase)");
+            throw failure(file + " is locked: set ingest.keyPassphrase to the file that contains its passphrase");
         }
         if (!locked && passphrase != null) {
-            throw failure(file + " is not locked: `cyxcloud keys lock` locks it");
+            throw failure(file + " is not locked: run `cyxcloud keys lock` to lock it");
         }
         return DataKey.owning(
                 passphrase == null ? openKey(file, words) : unlock(file, words, passphrase));
@@ -107,9 +107,9 @@ final class KeyLine {
                             ascii(head(words[1], lock)));
             return checked(file, key, words[1]);
         } catch (AEADBadTagException e) {
-            throw failure("the passphrase does not open " + file);
+            throw failure("wrong passphrase for " + file);
         } catch (GeneralSecurityException e) {
-            throw new IngestException(IngestException.Kind.KEY, file + " cannot be opened", e);
+            throw new IngestException(IngestException.Kind.KEY, file + " cannot be decrypted", e);
         } catch (IllegalArgumentException e) {
             throw damaged(file);
         }
@@ -126,7 +126,9 @@ final class KeyLine {
         return "%s %s %s %s".formatted(LOCKED_FORMAT, id, ARGON, lock.cost());
     }
 
-    /** The id of a key: a hash of it. */
+    /**
+ * Returns the id of a key, which is a hash of the key.
+ */
     static String idOf(DataKey key) {
         byte[] content = key.getEncoded();
         try {

@@ -15,11 +15,8 @@ import org.bouncycastle.crypto.generators.Argon2BytesGenerator;
 import org.bouncycastle.crypto.params.Argon2Parameters;
 
 /**
- * How a passphrase becomes the key that locks a key file: Argon2id (RFC 9106) makes guessing slow,
- * HKDF-SHA256 (RFC 5869) gives the result its one purpose. Written as {@code m=65536,t=3,p=4
- * <salt>}: KiB of memory, passes, lanes.
- *
- * @param memoryKib what one guess costs in memory
+ * Derives the key that locks a key file from a passphrase. Argon2id (RFC 9106) slows down guessing, and HKDF-SHA256 (RFC 5869) binds the result to this purpose. The parameters are written as {@code m=65536,t=3,p=4 <salt>}: memory in KiB, passes and lanes.
+ * @param memoryKib the memory cost of one guess
  */
 record KeyLock(int memoryKib, int passes, int lanes, String saltHex) {
     static final int SALT_BYTES = 16;
@@ -30,7 +27,9 @@ record KeyLock(int memoryKib, int passes, int lanes, String saltHex) {
     private static final int PASSES = 3;
     private static final int LANES = 4;
 
-    /** A file that asks for more than this is taken for a trap, not for a key file. */
+    /**
+ * A file that demands more memory is treated as malicious and rejected.
+ */
     private static final int MEMORY_KIB_MAX = 1 << 20;
 
     private static final int PASSES_MAX = 16;
@@ -47,7 +46,7 @@ record KeyLock(int memoryKib, int passes, int lanes, String saltHex) {
                 || lanes < 1
                 || lanes > LANES_MAX
                 || saltHex.length() != 2 * SALT_BYTES) {
-            throw new IllegalArgumentException("not the parameters of a lock");
+            throw new IllegalArgumentException("invalid key lock parameters");
         }
         HexFormat.of().parseHex(saltHex);
     }
@@ -56,11 +55,13 @@ record KeyLock(int memoryKib, int passes, int lanes, String saltHex) {
         return new KeyLock(MEMORY_KIB, PASSES, LANES, HexFormat.of().formatHex(salt));
     }
 
-    /** Throws IllegalArgumentException when the words are something else. */
+    /**
+ * Parses the parameters. Throws IllegalArgumentException if they are malformed.
+ */
     static KeyLock parse(String cost, String saltHex) {
         Matcher parts = COST.matcher(cost);
         if (!parts.matches()) {
-            throw new IllegalArgumentException("not the cost of a lock");
+            throw new IllegalArgumentException("malformed key lock cost");
         }
         return new KeyLock(
                 Integer.parseInt(parts.group(1)),
@@ -73,13 +74,17 @@ record KeyLock(int memoryKib, int passes, int lanes, String saltHex) {
         return "m=%d,t=%d,p=%d".formatted(memoryKib, passes, lanes);
     }
 
-    /** Locks a key; the same nonce never meets the same salt twice, because both are fresh. */
+    /**
+ * Encrypts a key. The nonce and salt are both newly generated, so the pair is never reused.
+ */
     byte[] seal(byte[] key, byte[] passphrase, byte[] nonce, byte[] associated)
             throws GeneralSecurityException {
         return crypt(Cipher.ENCRYPT_MODE, key, passphrase, nonce, associated);
     }
 
-    /** Throws AEADBadTagException when the passphrase is another one, or the file was changed. */
+    /**
+ * Decrypts a key. Throws AEADBadTagException if the passphrase is wrong or the file was modified.
+ */
     byte[] open(byte[] sealed, byte[] passphrase, byte[] nonce, byte[] associated)
             throws GeneralSecurityException {
         return crypt(Cipher.DECRYPT_MODE, sealed, passphrase, nonce, associated);

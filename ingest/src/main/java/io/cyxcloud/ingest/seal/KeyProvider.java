@@ -2,20 +2,19 @@ package io.cyxcloud.ingest.seal;
 
 import io.cyxcloud.events.value.WrappedKey;
 
-/** Wraps data keys under a key-encryption key that it keeps to itself. Thread-safe. */
+/**
+ * Wraps data keys with a key-encryption key that it never exposes. Thread-safe.
+ */
 public interface KeyProvider {
     /**
-     * Wraps a data key under the current key-encryption key and draws a nonce prefix for it.
-     *
-     * @throws io.cyxcloud.ingest.IngestException {@code KEY}
-     */
+ * Wraps a data key with the current key-encryption key and generates a nonce prefix for it.
+ * @throws io.cyxcloud.ingest.IngestException {@code KEY}
+ */
     WrappedKey wrap(DataKey key);
 
     /**
-     * Unwraps; the caller closes the key.
-     *
-     * @throws io.cyxcloud.ingest.IngestException {@code KEY} when the key-encryption key is not
-     *     known or the wrapped key is damaged
-     */
+ * Unwraps a data key, which the caller must close.
+ * @throws io.cyxcloud.ingest.IngestException {@code KEY} if the key-encryption key is unknown or the wrapped key is damaged
+ */
     DataKey unwrap(WrappedKey wrapped);
 }

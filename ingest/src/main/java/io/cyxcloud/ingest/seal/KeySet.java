@@ -13,34 +13,35 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * What a key file holds: keys by name, each with its versions. The newest version that has begun
- * wraps, every version unwraps for ever. Immutable.
+ * The contents of a key file: named keys and their versions. The newest active version wraps new data keys, and every version can unwrap indefinitely. Immutable.
  */
 public final class KeySet {
-    /** The cluster's own key, for everything that nobody names a key for. */
+    /**
+ * The name of the master key, which is used when no other key is specified.
+ */
     public static final String OWN = "master";
 
-    /** A file of 2 MB, read in some 20 ms. */
+    /**
+ * At this limit the file is 2 MB and takes about 20 ms to read.
+ */
     public static final int VERSIONS_MAX = 10_000;
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_./:+=@-]{0,255}");
 
     /**
-     * One version of a key.
-     *
-     * @param fromMs when it begins to wrap, Unix ms
-     * @param id of {@link KeyLine#idOf}: it is in every data key that it wraps
-     */
+ * One version of a key.
+ * @param fromMs when the version becomes active for wrapping, in Unix ms
+ * @param id the result of {@link KeyLine#idOf}, stored with every data key that this version wraps
+ */
     record Version(String name, long fromMs, String id, DataKey key) {}
 
     /**
-     * What may be told of a key.
-     *
-     * @param fromMs when its newest version begins to wrap, Unix ms; 0 when that is not known
-     */
+ * The non-secret properties of a key.
+ * @param fromMs when the newest version becomes active for wrapping, in Unix ms; 0 if unknown
+ */
     public record Summary(String name, int versionCount, long fromMs, boolean enabled) {}
 
-    private final List<Version> versions; // older ones of a name first
+    private final List<Version> versions; // oldest first for each name
     private final Set<String> disabled;
     private final Map<String, List<Version>> byName = new LinkedHashMap<>();
     private final Map<String, Version> byId = new HashMap<>();
@@ -57,7 +58,9 @@ public final class KeySet {
         }
     }
 
-    /** Keys that begin with this one. */
+    /**
+ * Returns a set that contains only the given master key.
+ */
     static KeySet of(DataKey own) {
         return new KeySet(List.of(version(OWN, 0, own)), Set.of());
     }
@@ -66,28 +69,31 @@ public final class KeySet {
         return new Version(name, fromMs, KeyLine.idOf(key), key);
     }
 
-    /** A new key. */
+    /**
+ * Returns a copy with a newly generated key.
+ */
     public KeySet create(String name, long nowMs) {
         if (!NAME.matcher(name).matches()) {
             throw refused(name + ": expected a name of at most 256 letters, digits and _./:+=@-");
         }
         if (byName.containsKey(name)) {
-            throw refused("there is a key " + name + " already");
+            throw refused("key " + name + " already exists");
         }
         return with(version(name, nowMs, DataKey.fresh()));
     }
 
     /**
-     * A new version of a key.
-     *
-     * @param fromMs when it begins to wrap, Unix ms: until then the file can be brought to all
-     */
+ * Returns a copy with a new version of a key.
+ * @param fromMs when the version becomes active for wrapping, in Unix ms; the delay leaves time to distribute the file
+ */
     public KeySet rotate(String name, long fromMs) {
         of(name);
         return with(version(name, fromMs, DataKey.fresh()));
     }
 
-    /** A key that neither wraps nor unwraps any more, or does again. */
+    /**
+ * Returns a copy with a key enabled or disabled. A disabled key can neither wrap nor unwrap.
+ */
     public KeySet enable(String name, boolean enabled) {
         of(name);
         if (name.equals(OWN)) {
@@ -102,7 +108,9 @@ public final class KeySet {
         return new KeySet(versions, now);
     }
 
-    /** Every key, in the order in which they were created. */
+    /**
+ * Returns a summary of every key, in creation order.
+ */
     public List<Summary> summaries() {
         return byName.values().stream()
                 .map(all -> {
@@ -116,7 +124,9 @@ public final class KeySet {
                 .toList();
     }
 
-    /** The version that wraps now; throws {@code NO_SUCH_KEY} or {@code KEY_DISABLED}. */
+    /**
+ * Returns the currently active version. Throws {@code NO_SUCH_KEY} or {@code KEY_DISABLED}.
+ */
     Version wrapping(String name, long nowMs) {
         List<Version> all = enabled(name);
         for (Version version : all.reversed()) {
@@ -127,17 +137,21 @@ public final class KeySet {
         return all.getFirst();
     }
 
-    /** Whether it has the version that wrapped this. */
+    /**
+ * Returns whether the set contains the version with this id.
+ */
     boolean has(String id) {
         return byId.containsKey(id);
     }
 
-    /** The version of a key that wrapped this; throws {@code KEY} when it is not one of its. */
+    /**
+ * Returns the version with this id. Throws {@code KEY} if it is not a version of the named key.
+ */
     Version unwrapping(String name, String id) {
         enabled(name);
         Version version = byId.get(id);
         if (version == null || !version.name().equals(name)) {
-            throw refused("wrapped under " + id + ", which is no version of the key " + name);
+            throw refused("the data key is wrapped with " + id + ", which is not a version of key " + name);
         }
         return version;
     }
@@ -166,14 +180,14 @@ public final class KeySet {
     private List<Version> of(String name) {
         List<Version> all = byName.get(name);
         if (all == null) {
-            throw new IngestException(IngestException.Kind.NO_SUCH_KEY, "there is no key " + name);
+            throw new IngestException(IngestException.Kind.NO_SUCH_KEY, "key " + name + " does not exist");
         }
         return all;
     }
 
     private KeySet with(Version version) {
         if (versions.size() == VERSIONS_MAX) {
-            throw refused("there are " + VERSIONS_MAX + " versions of keys already");
+            throw refused("the limit of " + VERSIONS_MAX + " key versions has been reached");
         }
         List<Version> more = new ArrayList<>(versions);
         more.add(version);

@@ -14,17 +14,16 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 
 /**
- * The second line of a key file: all other keys, sealed as a whole by the key of the first line
- * (AES-256-GCM, the word and that key's id as associated data).
- *
+ * The second line of a key file. It holds all other keys, encrypted together with the key from the first line (AES-256-GCM, with the format name and that key's id as associated data).
+ * 
  * <pre>
  * cyx-keys-1 &lt;nonce 24, text, tag 32 hex digits&gt;
  * </pre>
- *
- * The text has a line for each version, older ones first, and one for each disabled name:
- *
+ * 
+ * The plaintext has one line per version, oldest first, and one line per disabled key:
+ * 
  * <pre>
- * key &lt;name&gt; &lt;Unix ms from which it wraps&gt; &lt;64 hex digits; "-" for the first line's&gt;
+ * key &lt;name&gt; &lt;activation time, Unix ms&gt; &lt;64 hex digits; "-" for the first line's key&gt;
  * disabled &lt;name&gt;
  * </pre>
  */
@@ -54,16 +53,15 @@ final class KeySetLine {
                             .doFinal(text.toString().getBytes(StandardCharsets.US_ASCII));
             return FORMAT + " " + HEX.formatHex(nonce) + HEX.formatHex(sealed);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("keys cannot be sealed", e);
+            throw new IllegalStateException("cannot encrypt the keys", e);
         }
     }
 
     /**
-     * Reads the line.
-     *
-     * @param file for messages
-     * @param own the key of the first line
-     */
+ * Parses the line.
+ * @param file used only in error messages
+ * @param own the key from the first line
+ */
     static KeySet read(Path file, String line, DataKey own) {
         try {
             String[] words = line.split(" ", -1);
@@ -95,7 +93,7 @@ final class KeySetLine {
                     } else if (words.length == 2 && words[0].equals("disabled")) {
                         disabled.add(words[1]);
                     } else {
-                        throw new IllegalArgumentException("a line of " + words.length + " words");
+                        throw new IllegalArgumentException("unexpected line with " + words.length + " fields");
                     }
                 });
         return new KeySet(versions, disabled);

@@ -20,14 +20,13 @@ import org.bouncycastle.crypto.threshold.ShamirSplitSecret;
 import org.bouncycastle.crypto.threshold.ShamirSplitSecretShare;
 
 /**
- * A key file in shares (Shamir, "How to share a secret", 1979, over GF(2^8), byte by byte): a few
- * of them give all of its keys back, fewer say nothing. A share is one line:
- *
+ * Splits a key file into shares with Shamir's scheme ("How to share a secret", 1979), bytewise over GF(2^8). A threshold number of shares recovers all keys, and fewer reveal nothing. Each share is one line:
+ * 
  * <pre>
- * cyx-share-1 &lt;set, 8 hex digits&gt; &lt;shares needed&gt; &lt;its number&gt; &lt;hex digits&gt; &lt;check, 8&gt;
+ * cyx-share-1 &lt;set, 8 hex digits&gt; &lt;shares needed&gt; &lt;share number&gt; &lt;hex digits&gt; &lt;checksum, 8&gt;
  * </pre>
- *
- * The check is the beginning of SHA-256 of what is before it, for lines that were copied by hand.
+ * 
+ * The checksum is a prefix of the SHA-256 of the preceding text. It detects errors in lines copied by hand.
  */
 public final class KeyShares {
     public static final int SHARES_MAX = 255;
@@ -42,16 +41,14 @@ public final class KeyShares {
     private KeyShares() {}
 
     /**
-     * Makes shares of all keys.
-     *
-     * @param count 2 to {@link #SHARES_MAX}
-     * @param needed how many give the keys back, 2 to count
-     */
+ * Splits all keys into shares.
+ * @param count the number of shares, 2 to {@link #SHARES_MAX}
+ * @param needed the number of shares required for recovery, 2 to {@code count}
+ */
     public static List<String> split(KeySet keys, int count, int needed) {
         if (needed < 2 || needed > count || count > SHARES_MAX) {
             throw refused(
-                    "%d of %d shares: expected 2 to 255, and 2 or more to be enough"
-                            .formatted(needed, count));
+                    "%d of %d shares: expected 2 to 255 shares, and a threshold from 2 to the number of shares".formatted(needed, count));
         }
         byte[] text = KeyFile.text(keys, null).getBytes(StandardCharsets.US_ASCII);
         String set = "%08x".formatted(RANDOM.nextInt());
@@ -68,20 +65,22 @@ public final class KeyShares {
         }
     }
 
-    /** The keys again; throws {@code KEY} when the shares do not give them. */
+    /**
+ * Recovers the keys. Throws {@code KEY} if the shares are invalid or insufficient.
+ */
     public static KeySet join(List<String> lines) {
         SortedMap<Integer, Share> shares = new TreeMap<>();
         lines.stream().map(KeyShares::parse).forEach(share -> shares.put(share.number, share));
         if (shares.isEmpty()) {
-            throw refused("no shares");
+            throw refused("no shares were given");
         }
         Share first = shares.values().iterator().next();
         if (shares.values().stream().anyMatch(share -> !share.set.equals(first.set))) {
-            throw refused("the shares are not of one set");
+            throw refused("the shares belong to different sets");
         }
         if (shares.size() < first.needed) {
             throw refused(
-                    "%d different shares: %d are needed".formatted(shares.size(), first.needed));
+                    "only %d distinct shares were given: %d are needed".formatted(shares.size(), first.needed));
         }
         ShamirSplitSecretShare[] chosen =
                 shares.values().stream()
@@ -92,11 +91,11 @@ public final class KeyShares {
         try {
             byte[] text = ShamirSplitSecret.getInstance(Algorithm.AES, chosen).getSecret();
             return KeyFile.parse(
-                    Path.of("what the shares give"),
+                    Path.of("the secret recovered from the shares"),
                     new String(text, StandardCharsets.US_ASCII),
                     null);
         } catch (IOException e) {
-            throw new IngestException(IngestException.Kind.KEY, "the shares do not fit", e);
+            throw new IngestException(IngestException.Kind.KEY, "the shares cannot be combined", e);
         }
     }
 
@@ -118,7 +117,7 @@ public final class KeyShares {
         if (words.length != 6
                 || !words[0].equals(FORMAT)
                 || !check(before).equals(words[words.length - 1])) {
-            throw refused("a share is damaged, or not a share: it begins " + words[0]);
+            throw refused("a share is damaged or invalid: it starts with " + words[0]);
         }
         return new Share(
                 words[1],

@@ -12,11 +12,10 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
 
 /**
- * The wrapped form of data keys, AES-256-GCM. Associated data is the key-encryption key's id and,
- * where there is a context, a zero byte and the context.
- *
+ * Wraps and unwraps data keys with AES-256-GCM. The associated data is the key-encryption key's id, followed by a zero byte and the context if there is one.
+ * 
  * <pre>
- * | 12 bytes nonce, random | 32 bytes | 16 bytes tag |
+ * | 12-byte random nonce | 32-byte key | 16-byte tag |
  * </pre>
  */
 final class KeyWrap {
@@ -27,7 +26,9 @@ final class KeyWrap {
 
     private KeyWrap() {}
 
-    /** A nonce prefix for a new data key. */
+    /**
+ * Generates the nonce prefix for a new data key.
+ */
     static Bytes freshPrefix() {
         byte[] prefix = new byte[WrappedKey.NONCE_PREFIX_BYTES];
         RANDOM.nextBytes(prefix);
@@ -51,12 +52,14 @@ final class KeyWrap {
         return new WrappedKey(kekId, Bytes.copyOf(wrapped), prefix);
     }
 
-    /** The caller closes the key. */
+    /**
+ * Unwraps a data key, which the caller must close.
+ */
     static DataKey unwrap(SecretKey kek, String context, WrappedKey wrapped) {
         byte[] all = wrapped.wrapped().toArray();
         if (all.length != WRAPPED_BYTES) {
             throw new IngestException(
-                    IngestException.Kind.KEY, "a wrapped key of " + all.length + " bytes");
+                    IngestException.Kind.KEY, "invalid wrapped key length: " + all.length + " bytes");
         }
         byte[] nonce = Arrays.copyOf(all, NONCE_BYTES);
         try {
@@ -66,7 +69,7 @@ final class KeyWrap {
         } catch (GeneralSecurityException e) {
             throw new IngestException(
                     IngestException.Kind.KEY,
-                    "a wrapped key is damaged, or its context is another one",
+                    "the wrapped key is damaged or its encryption context does not match",
                     e);
         }
     }

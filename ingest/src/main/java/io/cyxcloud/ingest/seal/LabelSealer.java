@@ -9,8 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * Seals and opens what chunks say of their stream, always by the cluster's own key: also of streams
- * that a client's key seals it shows what they are. Thread-safe.
+ * Encrypts and decrypts stream labels. Labels always use the cluster's master key, so that streams encrypted with a client's key can still be identified. Thread-safe.
  */
 public final class LabelSealer {
     private static final AvroCodec<SealedLabel> SEALED = AvroCodec.ofEvents(SealedLabel.class);
@@ -23,20 +22,18 @@ public final class LabelSealer {
     }
 
     /**
-     * The label's sealed form.
-     *
-     * @throws io.cyxcloud.ingest.IngestException {@code KEY}
-     */
+ * Returns the encrypted label.
+ * @throws io.cyxcloud.ingest.IngestException {@code KEY}
+ */
     public byte[] seal(StreamId stream, StreamLabel label) {
         LoneSegment sealed = LoneSegment.seal(keys, associated(stream), LABELS.encode(label));
         return SEALED.encode(new SealedLabel(sealed.key(), sealed.sealed()));
     }
 
     /**
-     * Opens what {@link #seal} made for this stream; empty when these bytes are something else.
-     *
-     * @throws io.cyxcloud.ingest.IngestException {@code KEY} when it is a label, and of other keys
-     */
+ * Decrypts the output of {@link #seal} for this stream. Returns empty if the bytes are not such a label.
+ * @throws io.cyxcloud.ingest.IngestException {@code KEY} if the label was encrypted with an unknown key
+ */
     public Optional<StreamLabel> open(StreamId stream, byte[] bytes) {
         try {
             SealedLabel sealed = SEALED.decode(bytes);

@@ -6,18 +6,15 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream of one segment under a data key of its own, whose associated data says what it is, so
- * that it opens in no other place.
- *
- * @param key the data key, wrapped
- * @param sealed the bytes and a 16-byte tag
+ * A single segment encrypted with its own data key. Its associated data identifies its purpose, so it cannot be decrypted in another context.
+ * @param key the wrapped data key
+ * @param sealed the ciphertext followed by a 16-byte tag
  */
 public record LoneSegment(WrappedKey key, Bytes sealed) {
     /**
-     * Seals bytes, at most a segment's, under a fresh data key.
-     *
-     * @throws io.cyxcloud.ingest.IngestException {@code KEY}
-     */
+ * Encrypts at most one segment of bytes with a new data key.
+ * @throws io.cyxcloud.ingest.IngestException {@code KEY}
+ */
     public static LoneSegment seal(KeyProvider keys, byte[] associated, byte[] plain) {
         try (DataKey key = DataKey.fresh()) {
             WrappedKey wrapped = keys.wrap(key);
@@ -29,10 +26,9 @@ public record LoneSegment(WrappedKey key, Bytes sealed) {
     }
 
     /**
-     * Opens it; null when it does not match its tag.
-     *
-     * @throws io.cyxcloud.ingest.IngestException {@code KEY}
-     */
+ * Returns the plaintext, or null if the authentication tag does not match.
+ * @throws io.cyxcloud.ingest.IngestException {@code KEY}
+ */
     public byte @Nullable [] open(KeyProvider keys, byte[] associated) {
         ByteBuffer plain =
                 ByteBuffer.allocate(Math.max(0, sealed.size() - SegmentCipher.TAG_BYTES));

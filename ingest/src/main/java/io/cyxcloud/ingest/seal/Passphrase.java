@@ -7,12 +7,12 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * What unlocks a key file: the bytes of a file that only its owner may read, without the line end,
- * or what Vault makes of them ({@link TransitLock}). The bytes are overwritten on {@link #close}.
- * Used by one thread.
+ * The secret that unlocks a key file. It is read from a file that only its owner may read, without the line terminator, or is decrypted by Vault ({@link TransitLock}). {@link #close} overwrites the bytes. Not thread-safe.
  */
 public final class Passphrase implements AutoCloseable {
-    /** Argon2id slows guessing down; it does not make eight letters a secret. */
+    /**
+ * Argon2id slows down guessing but cannot protect a short passphrase.
+ */
     public static final int BYTES_MIN = 12;
 
     public static final int BYTES_MAX = 1024;
@@ -24,11 +24,9 @@ public final class Passphrase implements AutoCloseable {
     }
 
     /**
-     * Reads a passphrase.
-     *
-     * @throws IngestException {@code KEY} when others may read the file, or its length is not in
-     *     {@link #BYTES_MIN}..{@link #BYTES_MAX}
-     */
+ * Reads a passphrase.
+ * @throws IngestException {@code KEY} if other users can read the file, or the length is not in {@link #BYTES_MIN}..{@link #BYTES_MAX}
+ */
     public static Passphrase read(Path file) throws IOException {
         SecretFile.requireOwnerOnly(file);
         if (Files.size(file) > BYTES_MAX + 2) {
@@ -57,7 +55,9 @@ public final class Passphrase implements AutoCloseable {
                         .formatted(file, BYTES_MIN, BYTES_MAX));
     }
 
-    /** Not a copy. */
+    /**
+ * Returns the internal array, not a copy.
+ */
     byte[] content() {
         return content;
     }

@@ -10,30 +10,38 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** Files of one line that only their owner may read, written whole or not at all. */
+/**
+ * Atomically writes files that only their owner may read.
+ */
 final class SecretFile {
     private static final Set<PosixFilePermission> OWNER_ONLY =
             EnumSet.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
 
     private SecretFile() {}
 
-    /** Throws {@code KEY} when others than the owner may read the file. */
+    /**
+ * Throws {@code KEY} if users other than the owner can read the file.
+ */
     static void requireOwnerOnly(Path file) throws IOException {
         if (!OWNER_ONLY.containsAll(Files.getPosixFilePermissions(file))) {
             throw new IngestException(
                     IngestException.Kind.KEY,
-                    file + " can be read by others than its owner: expected mode 600");
+                    file + " is readable by other users: expected mode 600");
         }
     }
 
-    /** Links a new file to its name; when another process was first, its file stays. */
+    /**
+ * Creates the file atomically. If another process created it first, that file is kept.
+ */
     static void createOnce(Path file, String line) throws IOException {
         var _ =
                 DurableFiles.create(
                         file, line.getBytes(StandardCharsets.US_ASCII), DurableFiles.OWNER_ONLY);
     }
 
-    /** Puts a new file in the place of the old one, in one step. */
+    /**
+ * Replaces the file atomically.
+ */
     static void replace(Path file, String line) throws IOException {
         DurableFiles.replace(file, line, DurableFiles.OWNER_ONLY);
     }

@@ -5,9 +5,7 @@ import io.cyxcloud.ingest.IngestException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Seals and opens secrets of access keys: a stream of one segment under a data key of its own. The
- * associated data is {@code cyx-secret} and the access key, so that a secret moved to another key
- * does not open. Thread-safe.
+ * Encrypts and decrypts the secrets of access keys, each as one segment with its own data key. The associated data is {@code cyx-secret} plus the access key, so a secret moved to another access key cannot be decrypted. Thread-safe.
  */
 public final class SecretSealer {
     private static final String ASSOCIATED = "cyx-secret ";
@@ -19,10 +17,9 @@ public final class SecretSealer {
     }
 
     /**
-     * Seals a secret under a fresh data key.
-     *
-     * @throws IngestException {@code KEY}
-     */
+ * Encrypts a secret with a new data key.
+ * @throws IngestException {@code KEY}
+ */
     public SealedSecret seal(String accessKey, String secret) {
         byte[] plain = secret.getBytes(StandardCharsets.UTF_8);
         LoneSegment sealed = LoneSegment.seal(keys, associated(accessKey), plain);
@@ -30,17 +27,16 @@ public final class SecretSealer {
     }
 
     /**
-     * Opens what {@link #seal} made for this access key.
-     *
-     * @throws IngestException {@code KEY} or {@code CORRUPT}
-     */
+ * Decrypts the output of {@link #seal} for this access key.
+ * @throws IngestException {@code KEY} or {@code CORRUPT}
+ */
     public String open(String accessKey, SealedSecret secret) {
         byte[] plain =
                 new LoneSegment(secret.key(), secret.sealed()).open(keys, associated(accessKey));
         if (plain == null) {
             throw new IngestException(
                     IngestException.Kind.CORRUPT,
-                    "the secret of access key " + accessKey + " does not match its tag");
+                    "the secret of access key " + accessKey + " does not match its authentication tag");
         }
         return new String(plain, StandardCharsets.UTF_8);
     }

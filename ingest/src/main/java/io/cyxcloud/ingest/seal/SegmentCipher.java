@@ -10,16 +10,13 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 
 /**
- * Seals and opens the segments of one stream: the STREAM construction (Hoang, Reyhanitabar,
- * Rogaway, Vizár: "Online Authenticated-Encryption and its Nonce-Reuse Misuse-Resistance", 2015)
- * over AES-256-GCM. Segments cannot be dropped, reordered, cut off at the end or moved to another
- * stream without the tag failing.
- *
+ * Encrypts and decrypts the segments of one stream, using the STREAM construction (Hoang, Reyhanitabar, Rogaway, Vizár: "Online Authenticated-Encryption and its Nonce-Reuse Misuse-Resistance", 2015) over AES-256-GCM. Authentication fails if segments are dropped, reordered, truncated or moved to another stream.
+ * 
  * <pre>
- * nonce  | 8 random bytes, one draw a stream | 1 bit: last segment | 31 bits: segment number |
+ * nonce  | 8 random bytes per stream | 1 bit: last segment | 31 bits: segment number |
  * </pre>
- *
- * One instance, with its one {@link Cipher}, is used by one thread at a time.
+ * 
+ * Each instance holds one {@link Cipher} and is not thread-safe.
  */
 public final class SegmentCipher {
     public static final int TAG_BYTES = ChunkGeometry.TAG_BYTES;
@@ -40,11 +37,13 @@ public final class SegmentCipher {
         try {
             this.cipher = Cipher.getInstance("AES/GCM/NoPadding");
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this JVM has no AES-GCM", e);
+            throw new IllegalStateException("this JVM does not support AES-GCM", e);
         }
     }
 
-    /** For the segments of a stream: its id is the associated data. */
+    /**
+ * Returns a cipher that uses the stream id as associated data.
+ */
     public static SegmentCipher ofStream(DataKey key, Bytes noncePrefix, StreamId stream) {
         byte[] id =
                 ByteBuffer.allocate(16)
@@ -55,23 +54,21 @@ public final class SegmentCipher {
     }
 
     /**
-     * Seals the remaining bytes of {@code plain} into {@code sealed}: as many and {@link
-     * #TAG_BYTES} more. Each segment number is sealed at most once under a key.
-     */
+ * Encrypts the remaining bytes of the first buffer into the second, adding {@link #TAG_BYTES} bytes. Each segment number must be encrypted at most once per key.
+ */
     public void seal(long segment, boolean last, ByteBuffer plain, ByteBuffer sealed) {
         try {
             begin(Cipher.ENCRYPT_MODE, segment, last);
             cipher.doFinal(plain, sealed);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("sealing failed", e);
+            throw new IllegalStateException("encryption failed", e);
         }
     }
 
     /**
-     * Opens the remaining bytes of {@code sealed} into {@code plain}.
-     *
-     * @return whether the tag matches; otherwise nothing in {@code plain} may be used
-     */
+ * Decrypts the remaining bytes of the first buffer into the second.
+ * @return whether the tag matches; if not, the output must not be used
+ */
     public boolean open(long segment, boolean last, ByteBuffer sealed, ByteBuffer plain) {
         if (sealed.remaining() < TAG_BYTES) {
             return false;
@@ -83,7 +80,7 @@ public final class SegmentCipher {
         } catch (AEADBadTagException e) {
             return false;
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("opening failed", e);
+            throw new IllegalStateException("decryption failed", e);
         }
     }
 

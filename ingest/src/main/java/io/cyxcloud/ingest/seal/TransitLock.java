@@ -20,15 +20,11 @@ import java.util.Base64;
 import java.util.Map;
 
 /**
- * A passphrase that is kept encrypted by the transit engine of HashiCorp Vault, or of what speaks
- * its API: the file has {@code transit ENGINE KEY TOKEN-FILE CIPHERTEXT}. Whoever has the file
- * alone has nothing, and Vault says who may open it. The token is read each time, as agents renew
- * it.
- *
- * @param engine where the engine is mounted, such as {@code https://vault:8200/v1/transit}
- * @param key its name there
- * @param token file with the token
- * @param ciphertext as the engine gave it
+ * A passphrase encrypted by the transit engine of HashiCorp Vault or a compatible service. The file contains {@code transit ENGINE KEY TOKEN-FILE CIPHERTEXT}. The file alone reveals nothing, and Vault controls who may decrypt it. The token is read on every call, because Vault agents renew it.
+ * @param engine the engine's mount URL, such as {@code https://vault:8200/v1/transit}
+ * @param key the name of the transit key
+ * @param token the file that contains the Vault token
+ * @param ciphertext the ciphertext returned by the engine
  */
 public record TransitLock(URI engine, String key, Path token, String ciphertext) {
     private static final String MARK = "transit ";
@@ -38,7 +34,9 @@ public record TransitLock(URI engine, String key, Path token, String ciphertext)
     private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Draws a passphrase that nobody ever sees, and has it encrypted. */
+    /**
+ * Generates a random passphrase, which is never displayed, and encrypts it with Vault.
+ */
     public static TransitLock draw(URI engine, String key, Path token) throws IOException {
         byte[] drawn = new byte[SECRET_BYTES];
         new SecureRandom().nextBytes(drawn);
@@ -48,12 +46,16 @@ public record TransitLock(URI engine, String key, Path token, String ciphertext)
                 engine, key, token, asked.ask("encrypt", "plaintext", plaintext, "ciphertext"));
     }
 
-    /** Writes the file that takes the place of one with a passphrase, mode 600. */
+    /**
+ * Writes a file with mode 600 that is used in place of a passphrase file.
+ */
     public void write(Path file) throws IOException {
         SecretFile.createOnce(file, this + "\n");
     }
 
-    /** Whether a passphrase's file has one of these in its place. */
+    /**
+ * Returns whether the content of a passphrase file is a transit lock.
+ */
     static boolean isOne(byte[] content) {
         byte[] mark = MARK.getBytes(StandardCharsets.US_ASCII);
         return content.length > mark.length
@@ -68,10 +70,12 @@ public record TransitLock(URI engine, String key, Path token, String ciphertext)
         return new TransitLock(URI.create(words[1]), words[2], Path.of(words[3]), words[4]);
     }
 
-    /** The passphrase. */
+    /**
+ * Decrypts the passphrase with Vault.
+ */
     byte[] open() throws IOException {
         String plaintext = ask("decrypt", "ciphertext", ciphertext, "plaintext");
-        return plaintext.getBytes(StandardCharsets.US_ASCII); // base64 of what was drawn
+        return plaintext.getBytes(StandardCharsets.US_ASCII); // the generated secret in base64
     }
 
     private String ask(String what, String field, String value, String answerField)
@@ -91,20 +95,14 @@ public record TransitLock(URI engine, String key, Path token, String ciphertext)
             String found = said.path("data").path(answerField).asText();
             if (answer.statusCode() != OK || found.isEmpty()) {
                 throw failure(
-                        "%s does not %s with key %s: %d %s"
-                                .formatted(
-                                        engine,
-                                        what,
-                                        key,
-                                        answer.statusCode(),
-                                        said.path("errors")));
+                        "%s failed to %s with key %s: %d %s".formatted(engine, what, key, answer.statusCode(), said.path("errors")));
             }
             return found;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw failure("interrupted while " + engine + " was asked");
+            throw failure("interrupted while waiting for " + engine);
         } catch (IOException e) {
-            throw new IOException(engine + " does not answer: " + e.getMessage(), e);
+            throw new IOException(engine + " does not respond: " + e.getMessage(), e);
         }
     }
 
@@ -112,7 +110,9 @@ public record TransitLock(URI engine, String key, Path token, String ciphertext)
         return new IngestException(IngestException.Kind.KEY, message);
     }
 
-    /** As the file has it; secret to nobody. */
+    /**
+ * Returns the file representation, which is not secret.
+ */
     @Override
     public String toString() {
         return MARK + engine + " " + key + " " + token + " " + ciphertext;

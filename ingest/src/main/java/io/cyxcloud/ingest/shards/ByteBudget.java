@@ -8,14 +8,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes that all streams together may hold in memory: a fair semaphore in units of 4 KiB. Whoever
- * waits holds nothing that others wait for, or is one of the idle ones, who have half at most: so
- * waiting ends. Thread-safe.
+ * Limits the bytes that all streams together hold in memory, using a fair semaphore in units of 4 KiB. A waiter either holds nothing or holds an idle lease. Idle leases total at most half of the budget, so waiting cannot deadlock. Thread-safe.
  */
 public final class ByteBudget {
     private static final int UNIT_BYTES = 4096;
 
-    /** A share of the budget; given back once, by whichever thread closes it first. */
+    /**
+ * A reservation of part of the budget. The first thread to close it releases it.
+ */
     public final class Lease implements AutoCloseable {
         private final AtomicInteger units;
         private final AtomicInteger idleUnits = new AtomicInteger();
@@ -25,18 +25,16 @@ public final class ByteBudget {
         }
 
         /**
-         * Gives back all but so many bytes, because whoever holds them cannot go on for now. Such
-         * holders have at most half of the budget.
-         *
-         * @throws IngestException {@code OVERLOADED} when they have more with these
-         */
+ * Releases all but the given bytes and marks the lease idle, because its stream is stalled. Idle leases may hold at most half of the budget.
+ * @throws IngestException {@code OVERLOADED} if idle leases now exceed that limit
+ */
         public void keepIdle(long bytes) {
             int kept = Math.min(units(bytes), units.get());
             semaphore.release(units.getAndSet(kept) - kept);
             if (idle.addAndGet(kept - idleUnits.getAndSet(kept)) > unitsTotal / 2) {
                 throw new IngestException(
                         IngestException.Kind.OVERLOADED,
-                        "streams that do not get on hold half of the memory");
+                        "stalled streams hold half of the memory budget");
             }
         }
 
@@ -59,10 +57,9 @@ public final class ByteBudget {
     }
 
     /**
-     * Waits for a share. One that is larger than the budget takes all of it.
-     *
-     * @throws IngestException {@code OVERLOADED} when it is not there in time
-     */
+ * Blocks until the bytes are reserved. A request larger than the budget reserves the entire budget.
+ * @throws IngestException {@code OVERLOADED} on timeout
+ */
     public Lease acquire(long bytes) throws InterruptedIOException {
         int units = units(bytes);
         try {
@@ -75,24 +72,19 @@ public final class ByteBudget {
         }
         throw new IngestException(
                 IngestException.Kind.OVERLOADED,
-                "no room for %d KiB of %d KiB within %d ms"
-                        .formatted(
-                                units * (UNIT_BYTES / 1024L),
-                                unitsTotal * (UNIT_BYTES / 1024L),
-                                timeoutMs));
+                "cannot reserve %d KiB of the %d KiB memory budget within %d ms".formatted(units * (UNIT_BYTES / 1024L), unitsTotal * (UNIT_BYTES / 1024L), timeoutMs));
     }
 
     /**
-     * A share for work ahead of time: only while nobody waits and at least half of the budget stays
-     * free for those who cannot go on without. Otherwise null.
-     */
+ * Reserves bytes for prefetching without blocking. Returns null if another thread is waiting, or if less than half of the budget would remain free.
+ */
     public @Nullable Lease tryAcquireSpare(long bytes) {
         int units = units(bytes);
         if (semaphore.availablePermits() - units < unitsTotal / 2) {
             return null;
         }
         try {
-            // unlike tryAcquire(units), the form with a time does not overtake those who wait
+            // unlike tryAcquire(units), the timed form respects fairness
             return semaphore.tryAcquire(units, 0, TimeUnit.MILLISECONDS) ? new Lease(units) : null;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -100,7 +92,9 @@ public final class ByteBudget {
         }
     }
 
-    /** Whether more than a quarter is used. */
+    /**
+ * Returns whether more than a quarter of the budget is in use.
+ */
     public boolean isScarce() {
         return semaphore.availablePermits() < unitsTotal / 4 * 3;
     }

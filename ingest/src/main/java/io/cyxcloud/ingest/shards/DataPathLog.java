@@ -7,13 +7,17 @@ import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import java.util.concurrent.CompletableFuture;
 
-/** What the data path says to the log. Thread-safe; futures complete when the log has the event. */
+/**
+ * Appends the data path's events to the event log. Futures complete when the event is acknowledged. Thread-safe.
+ */
 public interface DataPathLog {
     CompletableFuture<?> append(PlacementEvent event);
 
     CompletableFuture<?> append(ShardEvent event);
 
-    /** The log itself. */
+    /**
+ * Returns an implementation backed by the real event log.
+ */
     static DataPathLog of(EventLog log) {
         return new DataPathLog() {
             @Override

@@ -13,10 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the log about shards that a read found missing or corrupt. Never blocks the read: an event
- * is appended by a thread of its own, and when many wait (the log is away) further ones are
- * dropped, because the next read finds the same again. The same shard is reported once in ten
- * seconds. Thread-safe.
+ * Reports shards that a read found missing or corrupt to the event log. Each event is appended on its own thread, so the read never blocks. If too many appends are pending, as when the log is unavailable, further reports are dropped; the next read detects the problem again. Each shard is reported at most once per ten seconds. Thread-safe.
  */
 public final class ShardReports {
     private static final Logger LOG = LoggerFactory.getLogger(ShardReports.class);
@@ -56,7 +53,7 @@ public final class ShardReports {
             if (!waiting.tryAcquire()) {
                 return;
             }
-            reportedMs.remove(place); // so that it is the youngest
+            reportedMs.remove(place); // reinsert as the newest entry
             reportedMs.put(place, nowMs);
         }
         LOG.warn("{}", event);
@@ -67,7 +64,7 @@ public final class ShardReports {
                             try {
                                 log.append(event).join();
                             } catch (CompletionException e) {
-                                LOG.warn("not reported: {}", event, e);
+                                LOG.warn("failed to report {}", event, e);
                             } finally {
                                 waiting.release();
                             }

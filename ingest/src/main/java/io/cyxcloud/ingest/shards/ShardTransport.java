@@ -9,25 +9,28 @@ import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The nodes, as the data path sees them. Thread-safe and asynchronous; every future completes
- * within the transport's time limits, exceptionally with a {@link
- * io.cyxcloud.shardstore.protocol.ShardException}.
+ * The data path's interface to the storage nodes. Every future completes within the transport's timeouts and fails with a {@link io.cyxcloud.shardstore.protocol.ShardException}. Asynchronous and thread-safe.
  */
 public interface ShardTransport {
     /**
-     * Stores a shard; completes when it is durable on the node.
-     *
-     * @param payload the shard; one reference is taken over, and released before completion
-     */
+ * Stores a shard. Completes when the shard is durable on the node.
+ * @param payload the shard; the transport takes one reference and releases it before completion
+ */
     CompletableFuture<Void> put(NodeInfo node, ShardId id, ByteBuf payload, Bytes blake3);
 
-    /** Reads bytes that match their checksums; the caller releases them. */
+    /**
+ * Reads a checksum-verified range of a shard. The caller must release the buffer.
+ */
     CompletableFuture<ByteBuf> get(NodeInfo node, ShardId id, int offset, int lengthBytes);
 
-    /** Size and hash of a shard, as the node noted them when it was stored. */
+    /**
+ * Returns the size and hash that the node recorded when it stored the shard.
+ */
     CompletableFuture<ShardStat> stat(NodeInfo node, ShardId id);
 
-    /** Over the shard protocol; the client stays its owner's. */
+    /**
+ * Returns a transport that uses the shard protocol. The caller keeps ownership of the client.
+ */
     static ShardTransport of(ShardClient client) {
         return new ShardTransport() {
             @Override

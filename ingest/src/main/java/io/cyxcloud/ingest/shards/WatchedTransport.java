@@ -26,10 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A transport that notices which nodes do not answer, and tells of each, again and again, until it
- * does: heartbeats alone do not say that a node is cut off from those who need it. A node that lets
- * requests fail or wait is asked for a shard that nobody has; any answer will do. Thread-safe; one
- * thread of its own asks and tells.
+ * A transport that detects unreachable nodes and reports each one periodically until it responds. Heartbeats alone do not reveal that a node is partitioned from its clients. If a node's requests fail or stall, it is probed with a request for a nonexistent shard, and any response counts as reachable. A dedicated thread probes and reports. Thread-safe.
  */
 public final class WatchedTransport implements ShardTransport, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchedTransport.class);
@@ -37,7 +34,9 @@ public final class WatchedTransport implements ShardTransport, AutoCloseable {
     private static final ShardId NOBODYS =
             new ShardId(new ChunkId(new StreamId(new UUID(0, 0)), 0), 0);
 
-    /** A node that has requests, or does not answer. Guarded by itself. */
+    /**
+ * The request and probe state of one node. Guarded by its own monitor.
+ */
     private static final class Watched {
         NodeInfo node;
         int requests;
@@ -74,12 +73,11 @@ public final class WatchedTransport implements ShardTransport, AutoCloseable {
                     Thread.ofPlatform().daemon().name("unreached-nodes").factory());
 
     /**
-     * Begins to watch.
-     *
-     * @param transport stays its owner's
-     * @param unreached told of a node that was asked in vain; false when nobody needs it any more
-     * @param patience how long an answer may take, before the node is asked and after
-     */
+ * Starts watching nodes.
+ * @param transport the delegate; the caller keeps ownership
+ * @param unreached called for a node whose probe failed; returns false to stop watching the node
+ * @param patience how long a request may stall before a probe is sent, and the timeout of the probe
+ */
     public WatchedTransport(
             ShardTransport transport,
             Predicate<NodeId> unreached,
@@ -108,7 +106,9 @@ public final class WatchedTransport implements ShardTransport, AutoCloseable {
         return watched(node, transport.stat(node, id));
     }
 
-    /** The same future, so that a caller who cancels it still does. */
+    /**
+ * Tracks a request. Returns the same future, so that cancellation still reaches the delegate.
+ */
     private <T> CompletableFuture<T> watched(NodeInfo node, CompletableFuture<T> request) {
         Watched watched = nodes.computeIfAbsent(node.id(), _ -> new Watched(node));
         watched.begun(node);
@@ -116,7 +116,9 @@ public final class WatchedTransport implements ShardTransport, AutoCloseable {
         return request;
     }
 
-    /** Whether the node did not answer at all; one that refuses, or is busy, is there. */
+    /**
+ * Returns whether the node did not respond at all. A node that rejects a request or is busy is reachable.
+ */
     private static boolean isSilence(@Nullable Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException wrapped ? wrapped.getCause() : failure;
@@ -134,11 +136,13 @@ public final class WatchedTransport implements ShardTransport, AutoCloseable {
                 }
             });
         } catch (RuntimeException e) {
-            LOG.warn("nodes that do not answer are not told: {}", e.toString());
+            LOG.warn("failed to report unreachable nodes: {}", e.toString());
         }
     }
 
-    /** Whether the last question has just failed; asks again where there is doubt. */
+    /**
+ * Returns whether the last probe has just failed, and sends a new probe if the node is still suspect.
+ */
     private boolean wasSilent(Watched watched) {
         synchronized (watched) {
             CompletableFuture<?> question = watched.question;

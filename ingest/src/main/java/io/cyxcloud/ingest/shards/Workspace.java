@@ -10,11 +10,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The memory of a data path: direct buffers and the budget that bounds them. Thread-safe.
- *
- * <p>The buffers come from a pool of the process, which all data paths with blocks of that size
- * share: an allocator never gives back a block that was barely used, so each path's own would be
- * lost with it.
+ * Provides a data path's direct buffers and the budget that bounds them. Thread-safe.
+ * 
+ * <p>All data paths with the same block size share one process-wide pool. An allocator never frees a lightly used block, so a pool per data path would leak memory when the path is discarded.
  */
 public final class Workspace {
     private static final int ORDER_MIN = 11; // 8 KiB << 11 = 16 MiB
@@ -28,11 +26,8 @@ public final class Workspace {
     private final Map<RedundancyScheme, ErasureCode> codes = new ConcurrentHashMap<>();
 
     /**
-     * One arena without thread caches: virtual threads come and go. A page that is held for ever
-     * keeps its first block from being given back whenever all is idle, because touching new pages
-     * costs more than sealing into them. Where Netty may allocate without clearing (see the
-     * launcher's flags) they are touched only as far as they are used.
-     */
+ * One arena without thread caches, because virtual threads are short-lived. One permanently held page keeps the first block from being freed when idle, because faulting in new pages costs more than encrypting into them. If Netty may allocate without zeroing (see the launcher's flags), only the pages in use are touched.
+ */
     private record Pool(PooledByteBufAllocator allocator, ByteBuf anchor) {
         private static final int PAGE_BYTES = 8192;
 
@@ -51,14 +46,18 @@ public final class Workspace {
         this(bytesInFlightMax, admissionTimeoutMs, Coders.chosen());
     }
 
-    /** With a coder that is not this machine's best. */
+    /**
+ * Creates a workspace with a specific coder.
+ */
     public Workspace(long bytesInFlightMax, int admissionTimeoutMs, Coder coder) {
         this.coder = coder;
         this.pool = POOLS.computeIfAbsent(blockOrder(bytesInFlightMax), Pool::ofBlocks);
         this.budget = new ByteBudget(bytesInFlightMax, admissionTimeoutMs);
     }
 
-    /** A quarter of the budget, so that one more for what does not fit between others is cheap. */
+    /**
+ * Sizes a block at about a quarter of the budget, so that an extra block caused by fragmentation is cheap.
+ */
     private static int blockOrder(long bytesInFlightMax) {
         int order = ORDER_MIN;
         while (order < ORDER_MAX && ((long) Pool.PAGE_BYTES << order) * BLOCKS < bytesInFlightMax) {
@@ -75,12 +74,16 @@ public final class Workspace {
         return pool.allocator().directBuffer(capacity, capacity);
     }
 
-    /** The code of a scheme; there are as many as the cluster has storage classes. */
+    /**
+ * Returns the cached erasure code of a scheme. The number of storage classes bounds the cache.
+ */
     public ErasureCode code(RedundancyScheme scheme) {
         return codes.computeIfAbsent(scheme, wanted -> ErasureCode.of(wanted.family(), coder));
     }
 
-    /** Bytes of buffers that nobody has released yet, of all data paths that share the pool. */
+    /**
+ * Returns the bytes in unreleased buffers, across all data paths that share the pool.
+ */
     public long usedBytes() {
         return pool.usedBytes();
     }

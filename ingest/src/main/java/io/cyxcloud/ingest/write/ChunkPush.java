@@ -28,15 +28,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Codes one chunk and gets it to its nodes: all shards at once, the placement to the log beside
- * them, a refused shard to the next alternate. One virtual thread runs it and owns its state; what
- * completes elsewhere arrives through a queue (at most two entries a push, and one). It runs until
- * the last push has ended, longer than {@link #counts} takes; then it gives the stripe back.
+ * Encodes one chunk and pushes all of its shards in parallel while appending the placement to the event log. A failed shard is redirected to the next alternate node. One virtual thread runs the push and owns its state. Completions arrive through a queue that holds at most two entries per shard push, plus one. The thread runs past {@link #counts} until the last push has ended, and then releases the stripe.
  */
 final class ChunkPush implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(ChunkPush.class);
 
-    /** Something came to an end; {@code failure} is null when it went well. */
+    /**
+ * The result of an asynchronous operation. {@code failure} is null on success.
+ */
     private sealed interface Ended {
         record Placed(@Nullable Throwable failure) implements Ended {}
 
@@ -64,7 +63,9 @@ final class ChunkPush implements Runnable {
     private int storedCount;
     private int fullCount;
 
-    /** Takes over the stripe. */
+    /**
+ * Takes ownership of the stripe.
+ */
     ChunkPush(
             ChunkId chunk,
             StorageClass storageClass,
@@ -95,7 +96,9 @@ final class ChunkPush implements Runnable {
         return chunk;
     }
 
-    /** Completes when the chunk is durable on its write quorum and its placement is in the log. */
+    /**
+ * Completes when the chunk is durable on its write quorum and its placement is in the event log.
+ */
     CompletableFuture<@Nullable Void> counts() {
         return counts;
     }
@@ -124,10 +127,10 @@ final class ChunkPush implements Runnable {
             Thread.currentThread().interrupt();
             fail(e);
         } catch (RuntimeException | Error e) {
-            LOG.error("pushing {} broke off", chunk, e);
+            LOG.error("push of {} failed unexpectedly", chunk, e);
             fail(e);
         } finally {
-            if (counts.isDone()) { // only after a break: some are still outstanding
+            if (counts.isDone()) { // pushes are only still outstanding after an unexpected failure
                 outstanding.values().forEach(node -> behind.free(node.id(), stripeBytes()));
             }
             stripe.close();
@@ -166,7 +169,9 @@ final class ChunkPush implements Runnable {
         settle();
     }
 
-    /** Pushes to the node or, when it is known not to take the shard, to the next alternate. */
+    /**
+ * Pushes a shard to the node, or to the next alternate if the node is known not to accept shards.
+ */
     private void start(int index, NodeInfo node, CompletableFuture<?> noted) {
         if (!takesShards(node)) {
             fullCount += node.full() ? 1 : 0;
@@ -177,7 +182,7 @@ final class ChunkPush implements Runnable {
         var push =
                 transport.put(
                         node, new ShardId(chunk, index), stripe.shard(index), hashes.get(index));
-        // a shard on another node than the placement says counts when the log says so, too
+        // A redirected shard counts only after its redirection is in the event log.
         var _ =
                 CompletableFuture.allOf(push, noted)
                         .whenComplete((done, e) -> ended.add(new Ended.Pushed(index, node, e)));
@@ -186,7 +191,7 @@ final class ChunkPush implements Runnable {
     private void redirect(int index, NodeInfo from) {
         places.remove(index);
         alternates.removeIf(node -> !takesShards(node));
-        // one too many in a datacenter is no worse than none; balancing moves it
+        // Exceeding the datacenter limit is no worse than dropping the shard. Rebalancing moves it later.
         NodeInfo next =
                 alternates.stream()
                         .filter(this::hasRoomInDatacenter)
@@ -223,7 +228,7 @@ final class ChunkPush implements Runnable {
             storedCount++;
         } else {
             LOG.debug(
-                    "{} did not take {}/{}", push.node().id(), chunk, push.index(), push.failure());
+                    "{} did not store {}/{}", push.node().id(), chunk, push.index(), push.failure());
             fullCount += isDiskFull(push.failure()) ? 1 : 0;
             redirect(push.index(), push.node());
             if (counts.isDone() && outstanding.containsKey(push.index())) {
@@ -246,11 +251,7 @@ final class ChunkPush implements Runnable {
                             ? IngestException.nodesFull(fullCount)
                             : new IngestException(
                                     IngestException.Kind.TOO_FEW_NODES,
-                                    "%d of %d shards must be stored, only %d nodes took one"
-                                            .formatted(
-                                                    quorum,
-                                                    stripe.scheme().totalShards(),
-                                                    storedCount + outstanding.size())));
+                                    "%d of %d shards must be stored, only %d nodes accepted one".formatted(quorum, stripe.scheme().totalShards(), storedCount + outstanding.size())));
         }
     }
 

@@ -6,10 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * How many bytes of chunks each node still holds in this process's memory after the chunk had its
- * write quorum. A node that hangs would otherwise, push by push, take the whole budget until its
- * pushes time out; beyond the limit it gets no more shards. Thread-safe; grows with the number of
- * nodes.
+ * Tracks, per node, the chunk memory held by pushes that are still outstanding after the write quorum. A node over the limit receives no more shards. Otherwise a hung node would consume the entire memory budget before its pushes time out. Thread-safe. The size grows with the number of nodes.
  */
 final class NodesBehind {
     private final long bytesPerNodeMax;

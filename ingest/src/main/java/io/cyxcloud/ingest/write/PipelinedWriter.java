@@ -40,11 +40,12 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes streams: the caller's thread reads and seals chunk n + 1 while chunk n and those before it
- * are coded and pushed. Thread-safe; the state of a write is on its caller's stack.
+ * Writes streams in a pipeline. The calling thread reads and encrypts chunk n + 1 while earlier chunks are encoded and pushed. Thread-safe, because the state of each write is on its caller's stack.
  */
 public final class PipelinedWriter implements StreamWriter {
-    /** One node may hold back an eighth of the memory: two that hang leave three quarters. */
+    /**
+ * One node may hold an eighth of the memory budget, so two hung nodes leave three quarters free.
+ */
     private static final int BEHIND_SHARE = 8;
 
     private final IngestConfig config;
@@ -56,10 +57,9 @@ public final class PipelinedWriter implements StreamWriter {
     private final WriterParts parts;
 
     /**
-     * How one stream is written.
-     *
-     * @param label sealed; empty for none
-     */
+ * The parameters for writing one stream.
+ * @param label the encrypted label; empty if there is none
+ */
     private record Cut(
             StreamId stream,
             StorageClass storageClass,
@@ -172,7 +172,9 @@ public final class PipelinedWriter implements StreamWriter {
         return Bytes.copyOf(new LabelSealer(ring).seal(stream, label));
     }
 
-    /** Returns the number of chunks, when all of them count. */
+    /**
+ * Pushes all chunks and returns their number once each has reached its quorum.
+ */
     private int pushAll(Cut cut, SegmentFeed feed, SegmentCipher cipher) throws IOException {
         ChunkSizes sizes = cut.sizes();
         RedundancyScheme scheme = cut.storageClass().scheme();
@@ -229,11 +231,11 @@ public final class PipelinedWriter implements StreamWriter {
             counts.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while shards were pushed");
+            throw new InterruptedIOException("interrupted while pushing shards");
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RuntimeException cause
                     ? cause
-                    : new IllegalStateException("a push broke off", e.getCause());
+                    : new IllegalStateException("chunk push failed unexpectedly", e.getCause());
         }
     }
 
@@ -245,11 +247,7 @@ public final class PipelinedWriter implements StreamWriter {
             }
             throw new IngestException(
                     IngestException.Kind.TOO_FEW_NODES,
-                    "%d of %d shards must be stored, only %d nodes take one"
-                            .formatted(
-                                    quorum,
-                                    storageClass.scheme().totalShards(),
-                                    target.usableCount()));
+                    "%d of %d shards must be stored, only %d nodes can accept one".formatted(quorum, storageClass.scheme().totalShards(), target.usableCount()));
         }
     }
 }

@@ -9,9 +9,7 @@ import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 
 /**
- * A body as segments, one ahead, because the last one of a stream is sealed differently. Heap
- * buffers: the JDK's AES-GCM is twice as fast on arrays as on direct buffers (measured 6 to 8
- * against 3 GB/s), a copy included. Used by one thread.
+ * Splits a body into segments. It reads one segment ahead, because the last segment of a stream is encrypted differently. It uses heap buffers because the JDK's AES-GCM is twice as fast on arrays as on direct buffers, even including the copy (measured: 6 to 8 GB/s versus 3). Not thread-safe.
  */
 final class SegmentFeed {
     private final BodySource body;
@@ -24,7 +22,7 @@ final class SegmentFeed {
         int capacity =
                 lengthBytes == StreamWriter.UNKNOWN_LENGTH
                         ? ChunkPlan.SEGMENT_BYTES
-                        // one byte more than the body, to see that it ends
+                        // one extra byte to detect the end of the body
                         : (int) Math.min(lengthBytes + 1, ChunkPlan.SEGMENT_BYTES);
         this.body = body;
         this.lengthBytes = lengthBytes;
@@ -33,12 +31,16 @@ final class SegmentFeed {
         fill();
     }
 
-    /** Whether there is no further segment. */
+    /**
+ * Returns whether there are no more segments.
+ */
     boolean ended() {
         return !ahead.hasRemaining();
     }
 
-    /** Bytes that the next chunk can have at most, as far as is known now. */
+    /**
+ * Returns the currently known upper bound on the length of the next chunk.
+ */
     int upcomingBytesMax(int chunkSizeBytes) {
         boolean lastSegment = ahead.remaining() < ChunkPlan.SEGMENT_BYTES;
         if (lastSegment) {
@@ -49,7 +51,9 @@ final class SegmentFeed {
                 : (int) Math.min(chunkSizeBytes, lengthBytes - readBytes + ahead.remaining());
     }
 
-    /** The next segment; valid until the next call. */
+    /**
+ * Returns the next segment, which is valid until the next call.
+ */
     ByteBuffer next() throws IOException {
         ByteBuffer empty = current;
         current = ahead;
@@ -58,7 +62,9 @@ final class SegmentFeed {
         return current;
     }
 
-    /** As {@link BodySource#whenPaused}. */
+    /**
+ * See {@link BodySource#whenPaused}.
+ */
     void whenPaused(Runnable paused) {
         body.whenPaused(paused);
     }
@@ -80,7 +86,7 @@ final class SegmentFeed {
             return;
         }
         if (readBytes > lengthBytes) {
-            throw new ProtocolException("the body goes on after its " + lengthBytes + " bytes");
+            throw new ProtocolException("the body is longer than its declared " + lengthBytes + " bytes");
         }
         if (ended && readBytes < lengthBytes) {
             throw new EOFException(

@@ -16,23 +16,21 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The shards of one chunk, one after the other in one buffer: sealed segments are appended to the
- * data part, which is contiguous, and {@link #encode} adds padding, the chunk's label and parity.
- *
+ * Holds the shards of one chunk consecutively in one buffer. Encrypted segments are appended to the contiguous data part, and {@link #encode} adds the padding, label and parity.
+ * 
  * <pre>
- * | sealed segments ...... 000 label | parity 0 | ... | parity m-1 |
+ * | encrypted segments ... 000 label    | parity 0 | ... | parity m-1 |
  * | shard 0 | shard 1 | ... | shard k-1 |
  * </pre>
- *
- * While it is filled it can do with less memory, see {@link #pause}.
- *
- * <p>Filled by one thread; after {@link #encode} only read. {@link #close} ends the filler's use of
- * it; shards that were handed out keep the buffer until they are released.
+ * 
+ * A stripe can release unused memory while it is being filled; see {@link #pause}.
+ * 
+ * <p>One thread fills the stripe, and it is read-only after {@link #encode}. {@link #close} releases the writer's reference. Shards that were handed out retain the buffer until they are released.
  */
 final class Stripe implements AutoCloseable {
     /**
-     * Of every shard, coded and then hashed: fourteen such bands stay in half a core's L2 cache.
-     */
+ * The bytes of each shard that are encoded and then hashed together. Fourteen bands fit in half of a core's L2 cache.
+ */
     private static final long BAND_BYTES = 16 << 10;
 
     private final Workspace workspace;
@@ -57,11 +55,10 @@ final class Stripe implements AutoCloseable {
     }
 
     /**
-     * Waits for memory for a chunk.
-     *
-     * @param plainBytesMax plaintext that it has at most
-     * @param tailBytes of its label and footer
-     */
+ * Blocks until memory for a chunk is available, and returns an empty stripe.
+ * @param plainBytesMax the maximum plaintext length
+ * @param tailBytes the length of the label and footer
+ */
     static Stripe acquire(
             Workspace workspace, RedundancyScheme scheme, int plainBytesMax, int tailBytes)
             throws InterruptedIOException {
@@ -77,7 +74,9 @@ final class Stripe implements AutoCloseable {
         }
     }
 
-    /** Appends a sealed segment. Every one but the last has the bytes of a full segment. */
+    /**
+ * Appends an encrypted segment. Every segment except the last must be full-sized.
+ */
     void append(byte[] sealed, int length) throws InterruptedIOException {
         if (length > content.writableBytes()) {
             resume();
@@ -87,11 +86,9 @@ final class Stripe implements AutoCloseable {
     }
 
     /**
-     * Nothing comes for a while. Where memory is scarce, others get what is not used of this.
-     *
-     * @throws io.cyxcloud.ingest.IngestException {@code OVERLOADED} when too much is used by those
-     *     for whom nothing comes
-     */
+ * Handles a stalled body by releasing the unused part of the buffer if memory is scarce.
+ * @throws io.cyxcloud.ingest.IngestException {@code OVERLOADED} if stalled streams hold too much memory
+ */
     void pause() {
         int used = content.writerIndex();
         if (filling && used < content.capacity() && workspace.budget().isScarce()) {
@@ -101,9 +98,8 @@ final class Stripe implements AutoCloseable {
     }
 
     /**
-     * Waits for all of its memory again. Meanwhile it has what it kept, of which there is half of
-     * the budget at most: the other half is with those who get on, and comes back.
-     */
+ * Blocks until the full capacity is reserved again. This cannot deadlock: idle leases hold at most half of the budget, and active streams eventually release the rest.
+ */
     private void resume() throws InterruptedIOException {
         ByteBudget.Lease whole = workspace.budget().acquire(capacity);
         try (ByteBudget.Lease _ = lease) {
@@ -123,11 +119,10 @@ final class Stripe implements AutoCloseable {
     }
 
     /**
-     * Nothing is appended any more.
-     *
-     * @param label of the stream, sealed; empty for none
-     * @param last whether it is the stream's last chunk
-     */
+ * Finishes filling the stripe.
+ * @param label the stream's encrypted label; empty if there is none
+ * @param last whether this is the stream's last chunk
+ */
     void end(Bytes label, boolean last) throws InterruptedIOException {
         if (content.capacity() < capacity) {
             resume();
@@ -136,7 +131,9 @@ final class Stripe implements AutoCloseable {
         tail = LabelFooter.tail(label, plainBytes, last);
     }
 
-    /** Bytes of the chunk, without padding. */
+    /**
+ * Returns the chunk length without padding.
+ */
     int chunkBytes() {
         return geometry().chunkBytes();
     }
@@ -153,7 +150,9 @@ final class Stripe implements AutoCloseable {
         return scheme;
     }
 
-    /** Pads the data, computes the parity, and hashes every shard: hash of shard i at i. */
+    /**
+ * Pads the data, computes the parity, and returns the shard hashes in shard order.
+ */
     List<Bytes> encode() {
         ChunkGeometry geometry = geometry();
         assert content.writerIndex() == geometry.sealedBytes();
@@ -184,7 +183,9 @@ final class Stripe implements AutoCloseable {
                 .toArray(MemorySegment[]::new);
     }
 
-    /** Shard {@code index}, with a reference of its own that the caller releases. */
+    /**
+ * Returns a retained slice for shard {@code index}, which the caller must release.
+ */
     ByteBuf shard(int index) {
         return content.retainedSlice(index * shardBytes, shardBytes);
     }

@@ -5,9 +5,8 @@ import io.cyxcloud.ingest.shards.ShardTransport;
 import java.util.concurrent.Semaphore;
 
 /**
- * What every push of a writer uses.
- *
- * @param coders a permit for each chunk that may be coded and hashed at once
+ * The dependencies shared by all pushes of a writer.
+ * @param coders limits how many chunks are encoded and hashed concurrently
  */
 record WriterParts(
         ShardTransport transport, DataPathLog log, NodesBehind behind, Semaphore coders) {}

@@ -11,7 +11,9 @@ import java.util.Set;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
-/** What is chosen where; that the coders give the same bytes is in {@code core.rs}. */
+/**
+ * Tests coder selection. The tests in {@code core.rs} verify that all coders produce the same bytes.
+ */
 class CodersTest {
     @Test
     void wideNeedsAProcessorThatShuffles64Bytes() {

@@ -16,7 +16,9 @@ class ChunkGeometryTest {
     };
     private static final int[] DATA_SHARDS = {1, 2, 3, 4, 8, 10, 255};
 
-    /** The sealed bytes of a range, found byte by byte, one segment after the other. */
+    /**
+ * Computes the encrypted range naively, segment by segment.
+ */
     private static int[] sealedRange(int plainBytes, int from, int to) {
         int sealed = 0;
         int first = -1;

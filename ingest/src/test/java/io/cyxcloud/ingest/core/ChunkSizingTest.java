@@ -13,22 +13,24 @@ class ChunkSizingTest {
     private static final long KIB = 1 << 10;
     private static final long MIB = 1 << 20;
 
-    /** Worked by hand from bdp = bandwidth * latency; chunks = clamp(size / bdp, 10, 1000). */
+    /**
+ * Expected values were computed by hand from bdp = bandwidth * latency and chunks = clamp(size / bdp, 10, 1000).
+ */
     @ParameterizedTest
     @CsvSource({
-        // MB/s, ms, length in KiB, chunk in KiB: what decides
+        // MB/s, latency in ms, length in KiB, expected chunk size in KiB
         "1000, 4, 0, 0", // empty: no chunk
-        "1000, 4, 100, 100", // one chunk of its own size
-        "1000, 4, 256, 256", // exactly the smallest
-        "1000, 4, 1024, 256", // 10 chunks of 102 KiB: the smallest
+        "1000, 4, 100, 100", // a single short chunk
+        "1000, 4, 256, 256", // exactly the minimum
+        "1000, 4, 1024, 256", // 10 chunks of 102 KiB, raised to the minimum
         "1000, 4, 2560, 256", // 10 chunks of 256 KiB
         "1000, 4, 16384, 1664", // 10 chunks of 1638.4 KiB: 26 segments
-        "1000, 4, 102400, 3968", // 26.2 products: 26 chunks of 3938.5 KiB: 62 segments
+        "1000, 4, 102400, 3968", // 26.2 x bdp: 26 chunks of 3938.5 KiB: 62 segments
         "1000, 4, 1048576, 3968", // 268 chunks of 3912.6 KiB: 62 segments
-        "1000, 4, 5242880, 5248", // 1342 products: 1000 chunks of 5242.9 KiB: 82 segments
-        "1000, 50, 5242880, 49024", // 107 products: 107 chunks of 48998.9 KiB: 766 segments
-        "10000, 50, 5242880, 65536", // 10 chunks of 512 MiB: the largest
-        "1, 1, 1048576, 1088" // a million products: 1000 chunks of 1048.6 KiB: 17 segments
+        "1000, 4, 5242880, 5248", // 1342 x bdp: 1000 chunks of 5242.9 KiB: 82 segments
+        "1000, 50, 5242880, 49024", // 107 x bdp: 107 chunks of 48998.9 KiB: 766 segments
+        "10000, 50, 5242880, 65536", // 10 chunks of 512 MiB, capped at the maximum
+        "1, 1, 1048576, 1088" // a million x bdp: 1000 chunks of 1048.6 KiB: 17 segments
     })
     void worksOutTheChunkOfALength(long megabytes, int ms, long lengthKib, long chunkKib) {
         var sizing =
@@ -62,7 +64,7 @@ class ChunkSizingTest {
         assertThat(sizes.startBytes(65)).isEqualTo(264 * MIB);
         assertThat(sizes.indexOf(256 * MIB - 1)).isEqualTo(63);
         assertThat(sizes.indexOf(256 * MIB)).isEqualTo(64);
-        // 5 TiB: 256 chunks below the largest hold 3.75 GiB, the others 64 MiB each
+        // For 5 TiB, the first 256 chunks hold 3.75 GiB and the rest hold 64 MiB each.
         assertThat(sizes.count(5L << 40)).isEqualTo(256 + ((5L << 40) - 3840 * MIB) / (64 * MIB));
     }
 

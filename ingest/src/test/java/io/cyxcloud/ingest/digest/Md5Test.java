@@ -36,7 +36,9 @@ class Md5Test {
         }
     }
 
-    /** Messages take turns on one thread, so that the order of all steps comes from the seed. */
+    /**
+ * Interleaves messages on one thread, so that the seed determines the order of all steps.
+ */
     @Test
     void anyInterleavingGivesTheJdksDigests() {
         for (int round = 0; round < 10; round++) {
@@ -47,7 +49,7 @@ class Md5Test {
             while (!turns.isEmpty()) {
                 Turn turn = turns.get(random.nextInt(turns.size()));
                 if (random.nextInt(200) == 0) {
-                    turns.remove(turn); // given up
+                    turns.remove(turn); // abandoned
                 } else if (turn.at < turn.message.length) {
                     turn.step();
                 } else {
@@ -102,7 +104,9 @@ class Md5Test {
         return MessageDigest.isEqual(md5.digest(), jdk(message));
     }
 
-    /** Gives the next piece, from memory of some kind that is written over at once. */
+    /**
+ * Adds the next piece from a heap or direct buffer, then overwrites the buffer.
+ */
     private static int update(Md5 md5, byte[] message, int at, Random random) {
         int count = Math.min(1 + random.nextInt(90_000), message.length - at);
         int offset = random.nextInt(20);

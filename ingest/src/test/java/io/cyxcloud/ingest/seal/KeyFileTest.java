@@ -58,7 +58,7 @@ class KeyFileTest {
         }
         refused(
                 () -> FileKeyProvider.open(file, passphraseFile("another passphrase")),
-                "the passphrase does not open");
+                "wrong passphrase for");
         refused(() -> FileKeyProvider.open(file), "is locked");
     }
 
@@ -91,7 +91,7 @@ class KeyFileTest {
             Files.writeString(file, String.join(" ", changed));
             assertThatThrownBy(() ->
                             FileKeyProvider.open(file, passphraseFile("correct horse battery")))
-                    .as("word " + i)
+                    .as("field " + i)
                     .isInstanceOf(IngestException.class);
         }
         Files.writeString(file, String.join(" ", words).replace("m=65536", "m=9999999"));
@@ -100,7 +100,9 @@ class KeyFileTest {
                 "is not a key file");
     }
 
-    /** Made by other implementations of Argon2id, HKDF and AES-GCM (Python's). */
+    /**
+ * The file was generated with Python's Argon2id, HKDF and AES-GCM.
+ */
     @Test
     void aFileMadeByOthersOpens() throws IOException {
         Files.writeString(

@@ -19,7 +19,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Named keys, their versions, and what becomes of what they wrapped. */
+/**
+ * Tests named keys, their versions, and the data keys that they wrap.
+ */
 class KeySetTest {
     @TempDir private Path folder;
     private Path file;
@@ -53,7 +55,7 @@ class KeySetTest {
         change(keys -> keys.rotate(KeySet.OWN, 0));
         WrappedKey second = wrap(FileKeyProvider.open(file));
         assertThat(second.kekId()).isNotEqualTo(first.kekId());
-        running.unwrap(second).close(); // known at once, though the file was read just before
+        running.unwrap(second).close(); // found immediately, although the file was just polled
         assertThat(wrap(running).kekId()).isEqualTo(second.kekId());
         running.unwrap(first).close();
         FileKeyProvider.open(file).unwrap(first).close();
@@ -164,7 +166,7 @@ class KeySetTest {
         refused(
                 Kind.KEY,
                 () -> KeyShares.join(List.of(shares.get(0), shares.get(1), shares.get(1))));
-        // who says that two are enough gets nothing of the keys either
+        // Forging a threshold of two does not recover the keys either.
         List<String> two = shares.subList(0, 2).stream().map(KeySetTest::needingTwo).toList();
         refused(Kind.KEY, () -> KeyShares.join(two));
         refused(Kind.KEY, () -> KeyShares.join(List.of(shares.get(0).replace(' ', 'x'))));

@@ -54,7 +54,7 @@ class SecretSealerTest {
         SecretSealer other = new SecretSealer(FileKeyProvider.open(folder.resolve("other.key")));
         assertThatThrownBy(() -> other.open(ACCESS_KEY, sealed))
                 .isInstanceOf(IngestException.class)
-                .hasMessageContaining("wrapped under");
+                .hasMessageContaining("is wrapped with");
     }
 
     @Test

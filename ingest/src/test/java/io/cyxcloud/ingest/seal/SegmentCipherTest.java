@@ -60,9 +60,9 @@ class SegmentCipherTest {
         assertThat(opens(cipher, 3, false, sealed)).isTrue();
         assertThat(opens(cipher, 2, false, sealed)).isFalse();
         assertThat(opens(cipher, 4, false, sealed)).isFalse();
-        // the stream cut off after this segment
+        // stream truncated after this segment
         assertThat(opens(cipher, 3, true, sealed)).isFalse();
-        // the stream gone on after its last segment
+        // stream extended past its last segment
         assertThat(opens(cipher, 9, false, seal(9, true, new byte[100]))).isFalse();
         assertThat(opens(cipher, 3, false, java.util.Arrays.copyOf(sealed, 99))).isFalse();
         assertThat(opens(cipher, 3, false, new byte[15])).isFalse();
@@ -82,7 +82,7 @@ class SegmentCipherTest {
 
     @Test
     void noncesDoNotRepeat() {
-        // the same plaintext under the same key: equal ciphertext would show an equal nonce
+        // With the same plaintext and key, equal ciphertexts would reveal equal nonces.
         Set<Bytes> seen = new HashSet<>();
         long[] segments = {0, 1, 2, 255, 256, 65_535, 65_536, (1L << 31) - 2, (1L << 31) - 1};
         for (long segment : segments) {

@@ -23,7 +23,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Against as much of Vault's HTTP API as it uses. */
+/**
+ * Tests against a stub of the Vault HTTP API.
+ */
 class TransitLockTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -97,7 +99,7 @@ class TransitLockTest {
         vault.stop(0);
         assertThatThrownBy(() -> FileKeyProvider.open(file, passphrase))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("does not answer");
+                .hasMessageContaining("does not respond");
         assertThatThrownBy(() -> FileKeyProvider.open(file))
                 .isInstanceOf(IngestException.class)
                 .hasMessageContaining("is locked");

@@ -21,14 +21,13 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code cyxcloud bench store}: durable shard writes and reads; the engine, alone and behind its
- * server, and simpler stores in the same run.
+ * Implements {@code cyxcloud bench store}. It measures durable shard writes and reads on the engine, alone and behind its server, and compares them with simpler stores.
  */
 @Command(
         name = "store",
         mixinStandardHelpOptions = true,
-        description = "Measure durable shard writes and reads, beside simpler stores.",
-        footer = "Exit code: 0 done, 1 when recovery lost a shard, 2 for wrong options.")
+        description = "Measure durable shard writes and reads against simpler stores.",
+        footer = "Exit code: 0 on success, 1 if recovery lost a shard, 2 for invalid options.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class BenchStoreCommand implements Callable<Integer> {
     private static final int WARM_UP_FACTOR = 2;
@@ -42,10 +41,10 @@ public final class BenchStoreCommand implements Callable<Integer> {
     @Spec CommandSpec spec;
 
     @Option(
-            names = "--folder",
+            names = "--directory",
             defaultValue = "data/bench-store",
             paramLabel = "DIR",
-            description = "new folder on the disk to measure, removed at the end; ${DEFAULT-VALUE}")
+            description = "New directory on the disk to measure, deleted afterwards. Default: ${DEFAULT-VALUE}.")
     Path folder;
 
     @Option(
@@ -54,7 +53,7 @@ public final class BenchStoreCommand implements Callable<Integer> {
             paramLabel = "SIZE",
             converter = SizeConverter.class,
             defaultValue = "410KiB",
-            description = "of each shard; default ${DEFAULT-VALUE}")
+            description = "Shard sizes to measure. Default: ${DEFAULT-VALUE}.")
     List<ByteSize> sizes = new ArrayList<>();
 
     @Option(
@@ -62,14 +61,14 @@ public final class BenchStoreCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "N",
             defaultValue = "8",
-            description = "shards in flight; default ${DEFAULT-VALUE}")
+            description = "Numbers of concurrent writers. Default: ${DEFAULT-VALUE}.")
     List<Integer> writers = new ArrayList<>();
 
     @Option(
             names = "--store",
             split = ",",
             paramLabel = "NAME",
-            description = "${COMPLETION-CANDIDATES}; default: all")
+            description = "Stores to measure: ${COMPLETION-CANDIDATES}. Default: all.")
     List<StoreTarget.Kind> kinds = new ArrayList<>();
 
     @Option(
@@ -77,43 +76,43 @@ public final class BenchStoreCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "NAME",
             defaultValue = "put",
-            description = "${COMPLETION-CANDIDATES}; default ${DEFAULT-VALUE}")
+            description = "Operations to measure: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
     Set<StoreRun.Operation> operations = EnumSet.noneOf(StoreRun.Operation.class);
 
     @Option(
             names = "--seconds",
             defaultValue = "2",
             paramLabel = "S",
-            description = "of each measurement, after a quarter of it to warm up")
+            description = "Duration of each measurement, after a warm-up of a quarter of that time.")
     double seconds;
 
-    @Option(names = "--quick", description = "a quarter of the time, for a first look")
+    @Option(names = "--quick", description = "Run for a quarter of the time.")
     boolean quick;
 
-    @Option(names = "--json", description = "print each line as JSON")
+    @Option(names = "--json", description = "Print each result as a line of JSON.")
     boolean json;
 
     @Option(
             names = "--rounds",
             defaultValue = "1",
             paramLabel = "N",
-            description = "how often, each round with every store; default ${DEFAULT-VALUE}")
+            description = "Number of rounds; each round measures every store. Default: ${DEFAULT-VALUE}.")
     int rounds;
 
     @Option(
             names = "--recovery",
             paramLabel = "SIZE",
             converter = SizeConverter.class,
-            description = "instead: kill a process that has stored so much, and open its folder")
+            description = "Measure crash recovery instead: kill a process after it has stored this much, then reopen its directory.")
     @Nullable ByteSize recovery;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (Files.exists(folder)) {
-            throw new ParameterException(spec.commandLine(), folder + " exists already");
+            throw new ParameterException(spec.commandLine(), folder + " already exists");
         }
         if (rounds < 1 || !(seconds > 0) || writers.stream().anyMatch(n -> n < 1)) {
-            throw new ParameterException(spec.commandLine(), "expected positive numbers");
+            throw new ParameterException(spec.commandLine(), "--rounds, --seconds and --writers must be positive");
         }
         try {
             return recovery == null ? writes() : recover(recovery);
@@ -131,7 +130,7 @@ public final class BenchStoreCommand implements Callable<Integer> {
                     "shard",
                     "threads",
                     "store",
-                    "what",
+                    "op",
                     "MB/s",
                     "1/s",
                     "p99 ms",
@@ -157,7 +156,9 @@ public final class BenchStoreCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** Vector code is slow until it is compiled, which takes longer than a measurement may. */
+    /**
+ * Warms up the JIT. Vector code is slow until it is compiled, which can take longer than a measurement.
+ */
     private void warmUp() throws IOException, InterruptedException {
         Path place = folder.resolve("warm-up");
         ShardSource source = new ShardSource(Math.toIntExact(sizes.getFirst().bytes()));

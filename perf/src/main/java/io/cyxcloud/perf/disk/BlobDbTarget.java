@@ -10,7 +10,9 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
 
-/** RocksDB with separated values. */
+/**
+ * Stores shards in RocksDB with key-value separation (BlobDB).
+ */
 final class BlobDbTarget implements StoreTarget {
     private static final long BLOB_BYTES_MIN = 1024;
     private static final long MEMTABLE_BYTES = 64L << 20;
@@ -48,13 +50,15 @@ final class BlobDbTarget implements StoreTarget {
         }
     }
 
-    /** There is no reading of a part: the whole value is read. */
+    /**
+ * Reads the entire value, because RocksDB has no range reads.
+ */
     @Override
     public void get(long number, int offset, int lengthBytes) throws IOException {
         try {
             byte[] read = db.get(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
             if (read == null || read.length < offset + lengthBytes) {
-                throw new IOException("shard " + number + " is not there");
+                throw new IOException("shard " + number + " not found");
             }
         } catch (RocksDBException e) {
             throw new IOException(e);

@@ -16,9 +16,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** An engine as a server's handler, as a storage node has it, without the event log. */
+/**
+ * Serves shard requests from an engine, like a storage node but without the event log.
+ */
 final class EngineShards implements ShardHandler, AutoCloseable {
-    /** As many as a node has. */
+    /**
+ * The same number as in a storage node.
+ */
     private static final int READERS = 2;
 
     private final ShardEngine engine;

@@ -4,7 +4,9 @@ import io.cyxcloud.shardstore.disk.EngineConfig;
 import io.cyxcloud.shardstore.disk.ShardEngine;
 import java.nio.file.Path;
 
-/** The storage node's engine, hashing and indexing included. */
+/**
+ * Stores shards in the storage node's engine, including hashing and indexing.
+ */
 final class EngineTarget implements StoreTarget {
     private static final long CAPACITY_BYTES = 1L << 40;
     private static final int LARGE_BYTES = 1 << 20;
@@ -17,7 +19,9 @@ final class EngineTarget implements StoreTarget {
         this.source = source;
     }
 
-    /** The standard bounds, with room in the queue for 64 writers of large shards. */
+    /**
+ * Returns the standard limits, with a queue large enough for 64 writers of large shards.
+ */
     private static EngineConfig config(int sizeBytes, boolean direct) {
         EngineConfig preset = EngineConfig.ofCapacity(CAPACITY_BYTES);
         long queueBytes = sizeBytes > LARGE_BYTES ? 512L << 20 : preset.queueBytesMax();

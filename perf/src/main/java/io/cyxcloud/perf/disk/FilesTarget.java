@@ -8,7 +8,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
-/** A file for each shard. */
+/**
+ * Stores each shard in its own file.
+ */
 final class FilesTarget implements StoreTarget {
     private final Path folder;
     private final ShardSource source;

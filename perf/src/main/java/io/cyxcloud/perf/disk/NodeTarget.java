@@ -21,7 +21,9 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 
-/** The engine behind the real server, asked by the real client over loopback, with mutual TLS. */
+/**
+ * Accesses the engine through the real client and server, over loopback with mutual TLS.
+ */
 final class NodeTarget implements StoreTarget {
     private static final NodeId NODE = new NodeId("bench");
 

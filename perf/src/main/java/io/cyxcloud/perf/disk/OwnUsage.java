@@ -7,10 +7,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What this process has used so far, as Linux counts it.
- *
- * @param cpuSeconds user and system
- * @param writtenBytes sent to the disk, {@code write_bytes} of proc(5)
+ * The resources that this process has used so far, as reported by Linux.
+ * @param cpuSeconds user and system CPU time
+ * @param writtenBytes bytes written to storage; {@code write_bytes} in proc(5)
  */
 record OwnUsage(double cpuSeconds, long writtenBytes) {
     private static final String WRITTEN = "write_bytes: ";

@@ -6,11 +6,12 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A process that stores shards, from several threads, until it is killed, and prints the number of
- * each shard once it is durable. Arguments: folder, bytes of a shard, writers.
+ * A process that stores shards from several threads until it is killed, and prints each shard's number once it is durable. Its arguments are the directory, the shard size in bytes and the number of writers.
  */
 public final class RecoveryLoad {
-    /** Begins the lines that count; the log may write others. */
+    /**
+ * The prefix that distinguishes result lines from log output.
+ */
     static final String DURABLE = "durable ";
 
     private static final long CAPACITY_BYTES = 1L << 40;

@@ -8,18 +8,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Kills a process that is storing shards, and measures how soon its folder serves again. */
+/**
+ * Kills a process that is storing shards, and measures how soon its data can be read again.
+ */
 final class RecoveryRun {
     private static final long CAPACITY_BYTES = 1L << 40;
     private static final int WRITERS = 8;
 
     /**
-     * What came out.
-     *
-     * @param storedBytes that were durable when the process was killed
-     * @param seconds from opening the folder to the first shard read from it
-     * @param missing shards that were answered and are not there, which must be 0
-     */
+ * The result of a recovery.
+ * @param storedBytes the bytes that were durable when the process was killed
+ * @param seconds the time from opening the directory to the first shard read
+ * @param missing acknowledged shards that are absent; must be 0
+ */
     record Result(long storedBytes, double seconds, long missing) {}
 
     private RecoveryRun() {}
@@ -40,7 +41,9 @@ final class RecoveryRun {
         }
     }
 
-    /** Numbers of the shards that were durable by the time the process was killed. */
+    /**
+ * Runs and kills the writer process, and returns the numbers of the shards that it acknowledged.
+ */
     private static List<Long> load(Path folder, int shardBytes, long storedBytesMin)
             throws IOException, InterruptedException {
         Process process = start(folder, shardBytes);
@@ -59,7 +62,7 @@ final class RecoveryRun {
             var _ = process.destroyForcibly().waitFor();
         }
         if (durable.size() < storedBytesMin / shardBytes) {
-            throw new IOException("the storing process ended after " + durable.size() + " shards");
+            throw new IOException("the writer process exited after " + durable.size() + " shards");
         }
         return durable;
     }

@@ -15,8 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * A plain writer: one thread appends the bytes of everything that waits to one file and syncs once.
- * No headers, no hashes, no index: what the disk gives with the same cadence of syncs.
+ * The baseline for raw disk throughput with group commit. One thread appends all pending shards to a file and syncs once, without headers, hashes or an index.
  */
 final class SequentialTarget implements StoreTarget {
     private final FileChannel channel;
@@ -69,7 +68,9 @@ final class SequentialTarget implements StoreTarget {
         done.join();
     }
 
-    /** The shards have the same bytes; so it matters not which of them lies where. */
+    /**
+ * All shards have the same content, so their order in the file does not matter.
+ */
     @Override
     public void get(long number, int offset, int lengthBytes) throws IOException {
         readFully(channel, (number - 1) * bytes.capacity() + offset, lengthBytes);

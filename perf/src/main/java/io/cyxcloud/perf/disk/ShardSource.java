@@ -10,7 +10,9 @@ import io.netty.buffer.Unpooled;
 import java.util.Random;
 import java.util.UUID;
 
-/** Shards of one size, all with the same random bytes under different ids. Thread-safe. */
+/**
+ * Generates shards of one size with identical random content and distinct ids. Thread-safe.
+ */
 final class ShardSource {
     private final ByteBuf payload;
     private final Bytes hash;
@@ -27,7 +29,9 @@ final class ShardSource {
         return payload.readableBytes();
     }
 
-    /** A view of its own, which need not be released. */
+    /**
+ * Returns an independent view of the payload, which need not be released.
+ */
     ByteBuf payload() {
         return payload.duplicate();
     }

@@ -22,9 +22,7 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * JMH's view of the stores of {@code bench store}, for percentiles and profilers: JMH's threads are
- * the writers, {@code -t 1}, 8 or 64. Its own {@code Main} runs it, with {@code -p
- * store=NODE_QUIC}.
+ * Exposes the stores of {@code bench store} to JMH, for percentiles and profilers. JMH's threads are the writers ({@code -t 1}, 8 or 64). Run it with JMH's {@code Main} and, for example, {@code -p store=NODE_QUIC}.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SampleTime)
@@ -39,7 +37,9 @@ import org.openjdk.jmh.annotations.Warmup;
             "--sun-misc-unsafe-memory-access=allow"
         })
 public class StoreBenchmark {
-    /** What reads choose from; more would measure the page cache's size. */
+    /**
+ * The number of shards that reads choose from. More would measure the size of the page cache.
+ */
     private static final int READ_COUNT = 64;
 
     private static final int PAGE_BYTES = 4 << 10;
@@ -50,7 +50,9 @@ public class StoreBenchmark {
     @Param({"4096", "419840", "4194304"})
     private int shardBytes;
 
-    /** On the disk to measure. */
+    /**
+ * A directory on the disk to measure.
+ */
     @Param("data")
     private String folder = "";
 
@@ -78,19 +80,25 @@ public class StoreBenchmark {
         FolderTree.delete(place);
     }
 
-    /** One durable shard. */
+    /**
+ * Writes one shard durably.
+ */
     @Benchmark
     public void put() throws IOException, InterruptedException {
         target.put(number.incrementAndGet());
     }
 
-    /** A whole shard. */
+    /**
+ * Reads an entire shard.
+ */
     @Benchmark
     public void get() throws IOException {
         target.get(1 + ThreadLocalRandom.current().nextLong(READ_COUNT), 0, shardBytes);
     }
 
-    /** One page of a shard. */
+    /**
+ * Reads one page of a shard.
+ */
     @Benchmark
     public void range() throws IOException {
         ThreadLocalRandom random = ThreadLocalRandom.current();

@@ -13,18 +13,18 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One store, one size of shards, some threads: for some seconds each it writes, reads whole shards
- * and reads ranges, each after a short warm-up.
+ * Measures one store with one shard size and thread count. It runs writes, full reads and range reads in turn, each after a short warm-up.
  */
 final class StoreRun {
     private static final double NANOS = 1e9;
     private static final double GIB = 1 << 30;
     private static final double P99 = 0.99;
 
-    /** A range is one page at a random page of a shard. */
+    /**
+ * A range read covers one random page of a shard.
+ */
     private static final int RANGE_BYTES = 4 << 10;
 
-    /** What is measured. */
     enum Operation {
         PUT,
         GET,
@@ -37,11 +37,10 @@ final class StoreRun {
     }
 
     /**
-     * What came out.
-     *
-     * @param megabytesPerSecond payload, 10^6 bytes
-     * @param writeAmplification bytes that the kernel wrote for each byte of payload; 0 of reads
-     */
+ * The result of one measurement.
+ * @param megabytesPerSecond payload throughput, in 10^6 bytes per second
+ * @param writeAmplification bytes that the kernel wrote per payload byte; 0 for reads
+ */
     record Result(
             StoreTarget.Kind kind,
             Operation operation,
@@ -67,7 +66,9 @@ final class StoreRun {
         this.writers = writers;
     }
 
-    /** Writes first, whatever is wanted, because reads need something to read. */
+    /**
+ * Measures the wanted operations. Writes always run first, because the reads need data.
+ */
     static List<Result> of(
             StoreTarget.Kind kind,
             Path folder,
@@ -141,7 +142,7 @@ final class StoreRun {
     private void work(Operation operation, long endNanos, LatencyHistogram latencies) {
         try {
             long before = System.nanoTime();
-            do { // once at least, however late a thread comes to it
+            do { // Run at least once, even if this thread started late.
                 run(operation);
                 long now = System.nanoTime();
                 latencies.record(now - before);

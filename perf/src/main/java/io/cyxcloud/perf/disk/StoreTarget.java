@@ -5,23 +5,39 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/** Somewhere to write shards durably and to read them. Thread-safe. */
+/**
+ * A store that the benchmark writes shards to durably and reads them from. Thread-safe.
+ */
 interface StoreTarget extends AutoCloseable {
     /** The stores that are compared. */
     enum Kind {
-        /** The engine, around the page cache. */
+        /**
+ * The engine with direct I/O.
+ */
         ENGINE,
-        /** The engine, through the page cache. */
+        /**
+ * The engine with buffered I/O.
+ */
         ENGINE_BUFFERED,
-        /** One writer that appends what waits and syncs: what the disk gives. */
+        /**
+ * One appending writer with group commit, as the disk's baseline.
+ */
         SEQUENTIAL,
-        /** A file for each shard: written, synced, renamed, directory synced. */
+        /**
+ * One file per shard: write, sync, rename, sync the directory.
+ */
         FILES,
-        /** RocksDB with values in blob files, each write waiting for the log's sync. */
+        /**
+ * RocksDB with values in blob files and a WAL sync for each write.
+ */
         BLOBDB,
-        /** The engine behind the real server and client, TLS over TCP. */
+        /**
+ * The engine behind the real server and client, using TLS over TCP.
+ */
         NODE_TCP,
-        /** The same over QUIC. */
+        /**
+ * The engine behind the real server and client, using QUIC.
+ */
         NODE_QUIC;
 
         @Override
@@ -42,10 +58,14 @@ interface StoreTarget extends AutoCloseable {
         }
     }
 
-    /** Returns when the shard is durable. */
+    /**
+ * Writes a shard and returns once it is durable.
+ */
     void put(long number) throws IOException, InterruptedException;
 
-    /** Reads bytes of a shard that was put, checked where the store can check. */
+    /**
+ * Reads a range of a stored shard, verifying it if the store supports that.
+ */
     void get(long number, int offset, int lengthBytes) throws IOException;
 
     @Override

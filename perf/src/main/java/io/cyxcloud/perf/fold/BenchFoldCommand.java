@@ -28,20 +28,24 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code cyxcloud bench fold}: object commands through the processor of a replay, one thread. */
+/**
+ * Implements {@code cyxcloud bench fold}, which replays object commands through the processor on one thread.
+ */
 @Command(
         name = "fold",
         mixinStandardHelpOptions = true,
         description = {
-            "Measure how fast a replay folds object commands into files, by the clock and by the",
-            "CPU time of all threads; the median of the rounds is held against the floor."
+            "Measure how fast a replay folds object commands to disk, in wall-clock time and in",
+            "process CPU time. The median of the rounds is compared with the performance target."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class BenchFoldCommand implements Callable<Integer> {
     private static final double NS_PER_SECOND = 1e9;
     private static final int PER_CPU_SECOND_MIN = 100_000;
 
-    /** Of a process's CPU time: less may be counted as none. */
+    /**
+ * The resolution of process CPU time. Shorter durations may read as zero.
+ */
     private static final long TICK_NS = 10_000_000;
 
     @Spec CommandSpec spec;
@@ -50,32 +54,34 @@ public final class BenchFoldCommand implements Callable<Integer> {
             names = "--records",
             defaultValue = "300000",
             paramLabel = "N",
-            description = "commands of a round, default ${DEFAULT-VALUE}")
+            description = "Commands per round. Default: ${DEFAULT-VALUE}.")
     int records;
 
     @Option(
             names = "--rounds",
             defaultValue = "9",
             paramLabel = "N",
-            description = "rounds, each into a fresh store, default ${DEFAULT-VALUE}")
+            description = "Number of rounds, each with a new store. Default: ${DEFAULT-VALUE}.")
     int rounds;
 
     @Option(
             names = "--inline",
             defaultValue = "0",
             paramLabel = "BYTES",
-            description = "bytes of objects that travel in the command; 0: streams")
+            description = "Size of the inline object in each command, or 0 for objects stored as streams.")
     int inlineBytes;
 
-    @Option(names = "--check", description = "exit with 1 when the floor is missed")
+    @Option(names = "--check", description = "Exit with 1 if the target is missed.")
     boolean check;
 
-    /** Rates in records a second; the CPU time is that of the whole process. */
+    /**
+ * One round's rates in records per second. CPU time covers the entire process.
+ */
     private record Round(double perSecond, double perCpuSecond, long rowCount) {
         String line() {
             return String.format(
                     Locale.ROOT,
-                    "%,.0f records a second, %,.0f a CPU second; %,d rows",
+                    "%,.0f records per second, %,.0f per CPU second; %,d rows",
                     perSecond,
                     perCpuSecond,
                     rowCount);
@@ -85,7 +91,7 @@ public final class BenchFoldCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (records < 1 || rounds < 1) {
-            throw new ParameterException(spec.commandLine(), "expected records and rounds above 0");
+            throw new ParameterException(spec.commandLine(), "--records and --rounds must be positive");
         }
         PrintWriter out = spec.commandLine().getOut();
         List<byte[]> log = new SyntheticCommands(records, inlineBytes).encoded();
@@ -105,7 +111,7 @@ public final class BenchFoldCommand implements Callable<Integer> {
         boolean met = median >= PER_CPU_SECOND_MIN;
         out.printf(
                 Locale.ROOT,
-                "%-7s median %,.0f a CPU second (floor %,d)%n",
+                "%-7s median %,.0f per CPU second (target %,d)%n",
                 met ? "met" : "MISSED",
                 median,
                 PER_CPU_SECOND_MIN);
@@ -113,7 +119,9 @@ public final class BenchFoldCommand implements Callable<Integer> {
         return met || !check ? 0 : 1;
     }
 
-    /** Until all rows are in files. */
+    /**
+ * Runs one round, including the final flush to disk.
+ */
     private static Round fold(List<byte[]> log, Path folder) throws InterruptedException {
         FoldLimits limits =
                 new FoldLimits(MembershipLimits.DEFAULT, GarbageLimits.DEFAULT, 1, 1, _ -> {});

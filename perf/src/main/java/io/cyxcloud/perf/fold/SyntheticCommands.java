@@ -22,7 +22,9 @@ import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 
-/** Commits, and one deletion in ten, over as many keys as there are commands; encoded. */
+/**
+ * Generates encoded object commands: 90% commits and 10% deletes, over as many keys as there are commands.
+ */
 final class SyntheticCommands {
     private static final AvroCodec<ObjectCommand> COMMAND = AvroCodec.ofEvents(ObjectCommand.class);
     private static final BucketId BUCKET = new BucketId(new UUID(1, 1));
@@ -36,10 +38,9 @@ final class SyntheticCommands {
     private final int inlineBytes;
 
     /**
-     * Prepares them.
-     *
-     * @param inlineBytes of objects that travel in the command; 0 for streams of two chunks
-     */
+ * Creates a generator.
+ * @param inlineBytes the size of inline objects, or 0 for streams of two chunks
+ */
     SyntheticCommands(int count, int inlineBytes) {
         this.count = count;
         this.inlineBytes = inlineBytes;

@@ -13,14 +13,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code cyxcloud bench kernels}: what one core does, each kernel beside its baseline. */
+/**
+ * Implements {@code cyxcloud bench kernels}, which measures each kernel on one core against its baseline.
+ */
 @Command(
         name = "kernels",
         mixinStandardHelpOptions = true,
-        description = "Measure coding, hashing and sealing on one core, beside baselines.",
+        description = "Measure erasure coding, hashing and encryption on one core against baselines.",
         footer = {
-            "Each kernel runs in a JVM of its own (JMH), warmed up; GB/s are of CPU time, the median"
-                    + " iteration's and the best.",
+            "Each kernel runs in its own warmed-up JVM (JMH). GB/s is based on CPU time and shown for the median and the best iteration.",
             "With AVX2 only: CYXCLOUD_JAVA_OPTS=-XX:UseAVX=2 cyxcloud bench kernels"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -34,19 +35,21 @@ public final class BenchKernelsCommand implements Callable<Integer> {
             names = "--filter",
             defaultValue = "",
             paramLabel = "TEXT",
-            description = "only what has this in its name, and its baselines")
+            description = "Measure only kernels whose name contains this text, and their baselines.")
     String filter;
 
-    @Option(names = "--quick", description = "a third of the time; numbers are 5 to 10 %% off")
+    @Option(names = "--quick", description = "Run for a third of the time. Results may be off by 5 to 10%%.")
     boolean quick;
 
-    @Option(names = "--json", description = "print the table as one line of JSON")
+    @Option(names = "--json", description = "Print the results as one line of JSON.")
     boolean json;
 
-    @Option(names = "--list", description = "print the names of the kernels and measure nothing")
+    @Option(names = "--list", description = "List the kernel names without measuring.")
     boolean list;
 
-    /** Set by tests: shorter than people would want it. */
+    /**
+ * Lets tests override the plan with a much shorter one.
+ */
     @Nullable KernelPlan plan;
 
     @Override

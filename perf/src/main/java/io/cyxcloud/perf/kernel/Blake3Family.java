@@ -8,8 +8,7 @@ import java.util.List;
 import org.bouncycastle.crypto.digests.Blake3Digest;
 
 /**
- * BLAKE3 of shards in memory outside the heap, one at a time and a stripe at once, against
- * BouncyCastle's of an array.
+ * Compares BLAKE3 of off-heap shards, singly and a stripe at a time, with BouncyCastle's BLAKE3 of an array.
  */
 final class Blake3Family implements KernelFamily {
     private static final String TASK = "BLAKE3";

@@ -12,8 +12,7 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * S3's checksums: CRC-64/NVME against slicing tables, the combination of CRCs, and MD5 of several
- * messages that take turns, 32 KiB each, against the JDK's.
+ * Measures the S3 checksums: CRC-64/NVME against slicing tables, CRC combination, and MD5 of several messages interleaved in 32 KiB pieces against the JDK's MD5.
  */
 final class ChecksumFamily implements KernelFamily {
     private static final int PIECE_BYTES = 32 << 10;
@@ -152,7 +151,7 @@ final class ChecksumFamily implements KernelFamily {
         try {
             return MessageDigest.getInstance("MD5");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // every JDK has it
+            throw new IllegalStateException(e); // Every JDK provides MD5.
         }
     }
 }

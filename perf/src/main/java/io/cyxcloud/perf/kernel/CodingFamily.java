@@ -8,9 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * RS(10,4) with the coder in use, with ISA-L where it is installed, and with the {@link TableLoop};
- * encoding of blocks with every coder, also from and to arrays. Throughput counts the data shards
- * that are read.
+ * Measures RS(10,4) with the active coder, with ISA-L if installed, and with the {@link TableLoop} baseline. Block encoding is measured with every coder, and also on heap arrays. Throughput counts the data shards read.
  */
 final class CodingFamily implements KernelFamily {
     private static final int K = 10;

@@ -6,7 +6,9 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** What a code is asked to do. */
+/**
+ * The erasure coding operations that are measured.
+ */
 enum CodingTask {
     ENCODE("encode") {
         @Override
@@ -32,7 +34,9 @@ enum CodingTask {
         }
     },
 
-    /** The first four data shards are lost: the most work there is. */
+    /**
+ * Rebuilds the first four data shards, which is the worst case.
+ */
     REBUILD_4("rebuild 4 lost") {
         @Override
         Workload prepare(ReedSolomon code, MemorySegment[] shards) {
@@ -57,7 +61,9 @@ enum CodingTask {
         }
     },
 
-    /** One data shard has changed. */
+    /**
+ * Updates the parity after one data shard changes.
+ */
     UPDATE("update by 1") {
         @Override
         int shardsRead(int dataShards) {
@@ -119,17 +125,22 @@ enum CodingTask {
         return title;
     }
 
-    /** Shards whose bytes count as worked on. */
+    /**
+ * Returns the number of shards that count towards throughput.
+ */
     int shardsRead(int dataShards) {
         return dataShards;
     }
 
     /**
-     * @param shards k + m of them, whose data shards have content
-     */
+ * Prepares the workload.
+ * @param shards k + m shards, with content in the data shards
+ */
     abstract Workload prepare(ReedSolomon code, MemorySegment[] shards);
 
-    /** The same with the baseline's loop, over the matrix of {@code reference}. */
+    /**
+ * Prepares the baseline workload, using the matrix of {@code reference}.
+ */
     abstract Workload baseline(ReedSolomon reference, byte[][] shards);
 
     static TableLoop encoding(ReedSolomon reference) {

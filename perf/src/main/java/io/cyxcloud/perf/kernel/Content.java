@@ -4,7 +4,9 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.SplittableRandom;
 
-/** Bytes to work on, the same in every run. */
+/**
+ * Generates deterministic input data for the kernels.
+ */
 final class Content {
     private static final long SEED = 1;
     private static final int ALIGNMENT_BYTES = 64;
@@ -24,7 +26,9 @@ final class Content {
         return arrays;
     }
 
-    /** One after the other outside the heap, as shards of a chunk are. */
+    /**
+ * Returns contiguous off-heap segments, laid out like the shards of a chunk.
+ */
     static MemorySegment[] segments(int count, int bytes) {
         MemorySegment all = Arena.ofAuto().allocate((long) count * bytes, ALIGNMENT_BYTES);
         all.copyFrom(MemorySegment.ofArray(array(count * bytes)));

@@ -16,11 +16,12 @@ import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
 /**
- * Runs {@link KernelBenchmark} for one kernel after the other. A forked JVM gets this one's options
- * and class path. Used by one thread.
+ * Runs {@link KernelBenchmark} for each kernel in turn. Forked JVMs inherit this JVM's options and class path. Not thread-safe.
  */
 final class KernelBench {
-    /** Others may measure at the same time; that is for people to see, not for a file to forbid. */
+    /**
+ * Disables JMH's lock file. Whether to run benchmarks concurrently is left to the user.
+ */
     private static final String NO_LOCK = "jmh.ignoreLock";
 
     private static final String ALLOCATION = "gc.alloc.rate.norm";
@@ -36,8 +37,9 @@ final class KernelBench {
     }
 
     /**
-     * @throws RunnerException when a kernel fails; its cause says which and why
-     */
+ * Measures the given cases.
+ * @throws RunnerException if a kernel fails; the cause identifies it
+ */
     List<KernelLine> run(List<KernelCase> cases) throws RunnerException {
         System.setProperty(NO_LOCK, "true");
         List<KernelLine> lines = new ArrayList<>();
@@ -94,7 +96,6 @@ final class KernelBench {
                 .orElseThrow(() -> new IllegalStateException("JMH reports no " + name));
     }
 
-    /** Of sorted values. */
     private static double median(double[] sorted) {
         return sorted[(sorted.length - 1) / 2];
     }

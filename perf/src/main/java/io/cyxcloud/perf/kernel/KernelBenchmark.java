@@ -21,13 +21,9 @@ import org.openjdk.jmh.annotations.Warmup;
 import org.openjdk.jmh.infra.Blackhole;
 
 /**
- * JMH's view of the {@link KernelCatalogue}: the kernel is a parameter, and each has a JVM of its
- * own, so that what one teaches the compiler does not slow another. {@link KernelBench} runs it;
- * JMH's own {@code Main} does too, with {@code -p kernel=blake3/64-kib/cyxcloud}.
- *
- * <p>Beside JMH's wall time it counts the thread's CPU time, in which a kernel's speed on one core
- * can be told on a machine that is busy with other things; the process's, where other threads have
- * a part in the work.
+ * Exposes the {@link KernelCatalogue} to JMH. The kernel is a parameter, and each runs in its own JVM so that one kernel's JIT profile cannot slow another. Run it with {@link KernelBench}, or with JMH's {@code Main} and {@code -p kernel=blake3/64-kib/cyxcloud}.
+ * 
+ * <p>Besides wall-clock time it measures the thread's CPU time, which reflects single-core speed even on a busy machine. Workloads that use other threads are measured in process CPU time.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -40,9 +36,9 @@ import org.openjdk.jmh.infra.Blackhole;
             "--add-modules=jdk.incubator.vector",
             "--enable-native-access=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow",
-            // a core's worth: two threads that share one would each be counted in full
+            // Use one carrier thread, because two threads that share a core would each be counted in full.
             "-Djdk.virtualThreadScheduler.parallelism=1",
-            // compile before going on: on a busy machine warm-up could end before compilation does
+            // Compile synchronously, because on a busy machine the warm-up could end before compilation does.
             "-Xbatch"
         })
 public class KernelBenchmark {
@@ -55,15 +51,16 @@ public class KernelBenchmark {
     private String kernel = "";
 
     /**
-     * Warm-up in the CPU time that the kernel is measured by: on a busy machine, a second on the
-     * clock may be too little for the compiler to have seen the kernel.
-     */
+ * The warm-up duration in CPU time. On a busy machine, a wall-clock warm-up may be too short for the JIT.
+ */
     @Param("3000")
     private int warmupCpuMs;
 
     private Workload workload = () -> kernel;
 
-    /** Counted for each iteration; public as JMH wants it. */
+    /**
+ * Per-iteration counters. JMH requires them to be public.
+ */
     @State(Scope.Thread)
     @AuxCounters(AuxCounters.Type.EVENTS)
     public static class CpuTime {
@@ -93,7 +90,9 @@ public class KernelBenchmark {
         } while (nowCpuNs() < endNs);
     }
 
-    /** A process's time has the compiler's in it, which takes most of it at first. */
+    /**
+ * Lengthens warm-ups measured in process CPU time, which the JIT compiler dominates at first.
+ */
     private long warmupFactor() {
         return workload.usesOtherThreads() ? 4 : 1;
     }

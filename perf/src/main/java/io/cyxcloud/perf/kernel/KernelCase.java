@@ -4,13 +4,11 @@ import java.util.Locale;
 import java.util.function.Supplier;
 
 /**
- * A line of the table: a task at a size, done by one kernel. Cases of the same task and size are
- * compared with the baseline among them.
- *
- * @param size as people read it, such as {@code 64 KiB}
- * @param baseline whether the others of this task and size are measured against it
- * @param bytes worked on by one run, which throughput is counted in
- * @param preparation makes the workload with its buffers, in the JVM that measures
+ * One row of the results: a task at a size, run by one kernel. Cases with the same task and size are compared with their baseline.
+ * @param size the display size, such as {@code 64 KiB}
+ * @param baseline whether this case is the baseline for its task and size
+ * @param bytes the bytes processed per run, used to compute throughput
+ * @param preparation creates the workload and its buffers in the measuring JVM
  */
 public record KernelCase(
         String task,
@@ -21,11 +19,13 @@ public record KernelCase(
         Supplier<Workload> preparation) {
     public KernelCase {
         if (bytes < 1) {
-            throw new IllegalArgumentException(bytes + " bytes worked on");
+            throw new IllegalArgumentException("bytes must be positive: " + bytes);
         }
     }
 
-    /** Names the case among all, for JMH's parameter: {@code rs-10-4-encode/64-kib/wide}. */
+    /**
+ * Returns the unique id used as the JMH parameter, such as {@code rs-10-4-encode/64-kib/wide}.
+ */
     String id() {
         return slug(task) + "/" + slug(size) + "/" + slug(kernel);
     }

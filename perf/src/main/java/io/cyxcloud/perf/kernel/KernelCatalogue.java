@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** All that {@code cyxcloud bench kernels} measures. A new kernel is one more family here. */
+/**
+ * All cases of {@code cyxcloud bench kernels}. To measure a new kernel, add its family here.
+ */
 final class KernelCatalogue {
     private static final List<KernelFamily> FAMILIES =
             List.of(
@@ -21,7 +23,9 @@ final class KernelCatalogue {
         return FAMILIES.stream().flatMap(family -> family.cases().stream()).toList();
     }
 
-    /** The case with this id, in the process that measures it. */
+    /**
+ * Returns the case with this id. Called in the measuring process.
+ */
     static KernelCase find(String id) {
         return cases().stream()
                 .filter(candidate -> candidate.id().equals(id))
@@ -29,7 +33,9 @@ final class KernelCatalogue {
                 .orElseThrow(() -> new IllegalArgumentException("no kernel '" + id + "'"));
     }
 
-    /** Those whose id or names contain the text, in any case, and the baselines they need. */
+    /**
+ * Returns the cases whose id or names contain the text, ignoring case, and their baselines.
+ */
     static List<KernelCase> matching(String filter) {
         String wanted = filter.toLowerCase(Locale.ROOT);
         List<KernelCase> all = cases();

@@ -2,7 +2,9 @@ package io.cyxcloud.perf.kernel;
 
 import java.util.List;
 
-/** Kernels of one kind, in the order in which they are shown. */
+/**
+ * A group of related kernels, in display order.
+ */
 interface KernelFamily {
     List<KernelCase> cases();
 }

@@ -10,13 +10,17 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
 
-/** What was measured, as a table for people and as one line of JSON for scripts. */
+/**
+ * Formats kernel results as a table or as one line of JSON.
+ */
 record KernelTable(Machine machine, List<KernelLine> lines) {
     KernelTable {
         lines = List.copyOf(lines);
     }
 
-    /** How many times faster than the baseline of its task and size; empty without one. */
+    /**
+ * Returns the speedup over the baseline of the same task and size, or empty if there is none.
+ */
     OptionalDouble ratio(KernelLine line) {
         return lines.stream()
                 .filter(other -> other.kernel().baseline())
@@ -71,7 +75,7 @@ record KernelTable(Machine machine, List<KernelLine> lines) {
             return new ObjectMapper()
                     .writeValueAsString(Map.of("machine", machine.fields(), "kernels", kernels));
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("maps of numbers and strings are always JSON", e);
+            throw new IllegalStateException("cannot serialize the results as JSON", e);
         }
     }
 }

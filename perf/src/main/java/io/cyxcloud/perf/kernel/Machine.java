@@ -9,9 +9,8 @@ import java.util.Map;
 import jdk.incubator.vector.VectorShape;
 
 /**
- * Where it was measured.
- *
- * @param coder the one that the data path uses here
+ * Describes the machine that ran the benchmark.
+ * @param coder the erasure coder that the data path selects on it
  */
 record Machine(String processor, String jvm, int vectorBits, String coder) {
     private static final Path LINUX = Path.of("/proc/cpuinfo");

@@ -45,9 +45,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The whole write path but the network: a body is checksummed, sealed, coded, hashed and handed to
- * nodes that take everything at once. All of it in virtual threads, which {@link KernelBenchmark}
- * gives one core.
+ * Measures the write path without the network. A body is checksummed, encrypted, erasure coded, hashed and passed to nodes that acknowledge immediately. It runs on virtual threads, which {@link KernelBenchmark} limits to one core.
  */
 final class PipelineFamily implements KernelFamily {
     private static final String TASK = "write pipeline";
@@ -55,7 +53,9 @@ final class PipelineFamily implements KernelFamily {
     private static final long MEMORY_BYTES = 32L << 20;
     private static final String SIZE = "16 MiB";
 
-    /** A checksum of the body; called for every piece of it, in order. */
+    /**
+ * A body checksum, which receives every piece in order.
+ */
     private interface BodyChecksum extends Consumer<ByteBuffer> {}
 
     @Override
@@ -135,7 +135,9 @@ final class PipelineFamily implements KernelFamily {
         };
     }
 
-    /** Fourteen nodes that take every shard, a log that takes every event, keys wrapped in air. */
+    /**
+ * A no-op stand-in for 14 nodes, the event log and the key ring.
+ */
     private static final class Sink
             implements ShardTransport, DataPathLog, ChunkDirectory, KeyRing {
         private static final CompletableFuture<@Nullable Void> DONE =
@@ -164,7 +166,7 @@ final class PipelineFamily implements KernelFamily {
         }
 
         @Override
-        @SuppressWarnings("NullAway") // the value of a Void future
+        @SuppressWarnings("NullAway") // A Void future completes with null.
         public CompletableFuture<Void> put(
                 NodeInfo node, ShardId id, ByteBuf payload, Bytes blake3) {
             payload.release();
@@ -174,12 +176,12 @@ final class PipelineFamily implements KernelFamily {
         @Override
         public CompletableFuture<ByteBuf> get(
                 NodeInfo node, ShardId id, int offset, int lengthBytes) {
-            throw new UnsupportedOperationException("nothing is kept");
+            throw new UnsupportedOperationException("the benchmark sink stores nothing");
         }
 
         @Override
         public CompletableFuture<ShardStat> stat(NodeInfo node, ShardId id) {
-            throw new UnsupportedOperationException("nothing is kept");
+            throw new UnsupportedOperationException("the benchmark sink stores nothing");
         }
 
         @Override
@@ -214,12 +216,12 @@ final class PipelineFamily implements KernelFamily {
 
         @Override
         public KeyProvider named(String name, String context) {
-            throw new UnsupportedOperationException("no key has a name");
+            throw new UnsupportedOperationException("the benchmark sink has no named keys");
         }
 
         @Override
         public DataKey unwrap(WrappedKey key) {
-            throw new UnsupportedOperationException("nothing is kept");
+            throw new UnsupportedOperationException("the benchmark sink stores nothing");
         }
     }
 }

@@ -16,9 +16,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a repair of one lost data shard costs by the code, network and disk apart: the checksums of
- * what is read, the decoding, the hash of what was made. The name says how much is read. Throughput
- * counts the chunk's data, so that speeds compare as times do.
+ * Measures the CPU cost of repairing one lost data shard with each code: verifying the source checksums, decoding, and hashing the result. The case name shows the bytes read. Throughput counts the chunk's data, so it is inversely proportional to repair time across codes.
  */
 final class RepairFamily implements KernelFamily {
     private static final int CHUNK_BYTES = 4 << 20;
@@ -26,7 +24,9 @@ final class RepairFamily implements KernelFamily {
     private static final int LOST = 0;
     private static final double MIB = 1 << 20;
 
-    /** The baseline last. */
+    /**
+ * The last code is the baseline.
+ */
     private static final List<CodeFamily> CODES =
             List.of(new LocalGroups(12, 2, 2), new AnyOf(12, 4), new AnyOf(10, 4));
 
@@ -69,7 +69,9 @@ final class RepairFamily implements KernelFamily {
         };
     }
 
-    /** A checksum for each block, as a node's client checks them. */
+    /**
+ * Computes a checksum per block, as the shard client does.
+ */
     private static void check(MemorySegment shard, CRC32C crc) {
         ByteBuffer bytes = shard.asByteBuffer();
         for (int from = 0; from < bytes.capacity(); from += CHECKED_BYTES) {

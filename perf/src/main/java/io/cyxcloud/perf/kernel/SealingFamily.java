@@ -6,7 +6,9 @@ import io.cyxcloud.ingest.seal.SegmentCipher;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** AES-256-GCM of one segment, from array to array. */
+/**
+ * Measures AES-256-GCM on one segment, between heap arrays.
+ */
 final class SealingFamily implements KernelFamily {
     private static final int SEGMENT_BYTES = 64 << 10;
     private static final int NONCE_PREFIX_BYTES = 8;
@@ -15,14 +17,14 @@ final class SealingFamily implements KernelFamily {
     public List<KernelCase> cases() {
         return List.of(
                 new KernelCase(
-                        "AES-256-GCM seal",
+                        "AES-256-GCM encrypt",
                         "64 KiB",
                         "JDK",
                         false,
                         SEGMENT_BYTES,
                         SealingFamily::sealing),
                 new KernelCase(
-                        "AES-256-GCM open",
+                        "AES-256-GCM decrypt",
                         "64 KiB",
                         "JDK",
                         false,
@@ -36,7 +38,7 @@ final class SealingFamily implements KernelFamily {
         ByteBuffer sealed = ByteBuffer.allocate(SEGMENT_BYTES + SegmentCipher.TAG_BYTES);
         long[] segment = {0};
         return () -> {
-            // a segment number is sealed once under a key
+            // A segment number must never be reused with the same key.
             cipher.seal(segment[0]++, false, plain.rewind(), sealed.clear());
             return sealed;
         };
@@ -49,7 +51,7 @@ final class SealingFamily implements KernelFamily {
         cipher.seal(0, false, plain, sealed);
         return () -> {
             if (!cipher.open(0, false, sealed.rewind(), plain.clear())) {
-                throw new IllegalStateException("what was sealed does not open");
+                throw new IllegalStateException("decryption failed");
             }
             return plain;
         };

@@ -4,10 +4,7 @@ import java.lang.foreign.MemorySegment;
 import org.openjdk.jmh.annotations.CompilerControl;
 
 /**
- * What our kernels are measured against: multiplication by a matrix with one 256-entry table for
- * each coefficient, inputs in the outer loop and outputs in the inner one, a byte at a time. Of the
- * loop orders of Backblaze's JavaReedSolomon it is the one that library found best and uses. The
- * innermost loops are compiled alone: within the others the JVM makes them six times slower.
+ * The baseline for the coding kernels: bytewise matrix multiplication with a 256-entry table per coefficient. Inputs form the outer loop and outputs the inner one, the order that Backblaze's JavaReedSolomon found fastest. The innermost loops are not inlined, because inlining makes them six times slower.
  */
 final class TableLoop {
     private static final int POLYNOMIAL = 0x11D;
@@ -16,13 +13,16 @@ final class TableLoop {
     private final int[][] matrix;
 
     /**
-     * @param matrix a row for each output, a column for each input
-     */
+ * Creates a loop for a matrix.
+ * @param matrix one row per output and one column per input
+ */
     TableLoop(int[][] matrix) {
         this.matrix = matrix;
     }
 
-    /** The matrix of a linear map of bytes, found by giving it unit vectors. */
+    /**
+ * Recovers the matrix of a linear map by applying the map to unit vectors.
+ */
     static TableLoop of(int inputs, int outputs, LinearMap map) {
         int[][] matrix = new int[outputs][inputs];
         for (int column = 0; column < inputs; column++) {
@@ -37,7 +37,9 @@ final class TableLoop {
         return new TableLoop(matrix);
     }
 
-    /** Replaces the outputs. */
+    /**
+ * Multiplies the inputs by the matrix, overwriting the outputs.
+ */
     void run(byte[][] inputs, byte[][] outputs) {
         for (int column = 0; column < inputs.length; column++) {
             byte[] input = inputs[column];
@@ -94,7 +96,9 @@ final class TableLoop {
         return sum;
     }
 
-    /** Makes outputs of inputs, byte by byte. */
+    /**
+ * A bytewise linear map from inputs to outputs.
+ */
     interface LinearMap {
         void apply(MemorySegment[] inputs, MemorySegment[] outputs);
     }

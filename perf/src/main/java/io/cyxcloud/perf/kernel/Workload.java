@@ -1,18 +1,19 @@
 package io.cyxcloud.perf.kernel;
 
-/** One operation, done again and again by one thread. */
+/**
+ * An operation that one benchmark thread runs repeatedly.
+ */
 @FunctionalInterface
 public interface Workload {
     /**
-     * Does it once.
-     *
-     * @return something that depends on the work, so that the compiler cannot leave it out
-     */
+ * Runs the operation once.
+ * @return a value that depends on the work, to prevent dead code elimination
+ */
     Object run();
 
     /**
-     * Whether other threads have a part in it: then the CPU time of the whole process is counted.
-     */
+ * Returns whether other threads take part, in which case process CPU time is measured.
+ */
     default boolean usesOtherThreads() {
         return false;
     }

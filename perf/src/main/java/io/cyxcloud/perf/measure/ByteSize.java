@@ -4,7 +4,9 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A number of bytes as people write it: {@code 512}, {@code 4KiB}, {@code 16MiB}, {@code 1.5g}. */
+/**
+ * A human-readable byte count, such as {@code 512}, {@code 4KiB}, {@code 16MiB} or {@code 1.5g}.
+ */
 public record ByteSize(long bytes) {
     private static final Pattern TEXT =
             Pattern.compile("(\\d{1,12}(?:\\.\\d{1,6})?)\\s*([kmgt]?)(i?b)?");
@@ -15,12 +17,14 @@ public record ByteSize(long bytes) {
         }
     }
 
-    /** Units are powers of 1,024 whether written {@code k}, {@code KB} or {@code KiB}. */
+    /**
+ * Parses a size. Units are powers of 1,024 whether written {@code k}, {@code KB} or {@code KiB}.
+ */
     public static ByteSize parse(String text) {
         Matcher matcher = TEXT.matcher(text.strip().toLowerCase(Locale.ROOT));
         if (!matcher.matches()) {
             throw new IllegalArgumentException(
-                    "'" + text + "' is no size; expected a number and B, KiB, MiB or GiB");
+                    "invalid size '" + text + "'; expected a number and B, KiB, MiB or GiB");
         }
         String unit = matcher.group(2);
         int power = unit.isEmpty() ? 0 : " kmgt".indexOf(unit.charAt(0));
@@ -28,7 +32,9 @@ public record ByteSize(long bytes) {
                 Math.round(Double.parseDouble(matcher.group(1)) * (1L << (10 * power))));
     }
 
-    /** The largest unit that leaves a whole number. */
+    /**
+ * Formats the size in the largest unit that gives an integer.
+ */
     @Override
     public String toString() {
         String[] units = {"B", "KiB", "MiB", "GiB", "TiB"};

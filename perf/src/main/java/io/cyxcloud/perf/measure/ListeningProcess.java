@@ -21,15 +21,16 @@ public final class ListeningProcess {
 
     private ListeningProcess() {}
 
-    /** The process that listens on the port of this machine, if one is found. */
+    /**
+ * Returns the id of the local process that listens on the port, if it can be found.
+ */
     public static Optional<Long> onPort(int port) {
         return onPort(Path.of("/proc"), port);
     }
 
     /**
-     * The topmost process that belongs to the same cluster: a supervisor whose command line
-     * contains the mark counts with its children.
-     */
+ * Returns the topmost consecutive ancestor whose command line contains {@code commandMark}, such as the cluster's supervisor, or else {@code pid}.
+ */
     public static long topmost(long pid, String commandMark, ProcessTable table) {
         long top = pid;
         Optional<Long> parent = table.parentOf(top);
@@ -60,7 +61,9 @@ public final class ListeningProcess {
         return Optional.empty();
     }
 
-    /** Inodes, as {@code socket:[N]}, of sockets that listen on the port. */
+    /**
+ * Returns the inodes of the sockets that listen on the port, formatted as {@code socket:[N]}.
+ */
     static Set<String> listeningInodes(List<String> tcpLines, int port) {
         String suffix = String.format(Locale.ROOT, ":%04X", port);
         Set<String> inodes = new HashSet<>();

@@ -2,11 +2,15 @@ package io.cyxcloud.perf.measure;
 
 import java.util.Arrays;
 
-/** The middle of some figures; of an even number of them, halfway between the two. */
+/**
+ * Computes medians. For an even count, the median is the mean of the two middle values.
+ */
 public final class Median {
     private Median() {}
 
-    /** Of at least one. */
+    /**
+ * Returns the median of at least one value.
+ */
     public static double of(double... figures) {
         double[] sorted = Arrays.stream(figures).sorted().toArray();
         return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;

@@ -7,17 +7,15 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 
 /**
- * Operations at a fixed rate, whether or not those before have ended. An operation's time counts
- * from when it was due, so that a pause shows in all that it held up. One use, by one thread.
+ * An open-loop load generator: it starts operations at a fixed rate, whether or not earlier ones have finished. Latency counts from each operation's scheduled start, which avoids coordinated omission. Single use; not thread-safe.
  */
 public final class PacedLoad {
     private static final int IN_FLIGHT_MAX = 2_000;
     private static final long END_SECONDS_MAX = 60;
 
     /**
-     * What is due within so long starts together, up to so late, which counts in its time: a
-     * wake-up for each would take a sixth of a core from those that are measured.
-     */
+ * Operations due within this interval start together, and the delay counts in their latency. Waking up for each one would take a sixth of a core from the system under test.
+ */
     private static final long STEP_NS = 500_000;
 
     private final LongConsumer operation;
@@ -26,13 +24,16 @@ public final class PacedLoad {
     private final Semaphore free = new Semaphore(IN_FLIGHT_MAX);
 
     /**
-     * @param operation gets the number of the call; called by many threads
-     */
+ * Creates a load.
+ * @param operation receives the call's sequence number; called concurrently
+ */
     public PacedLoad(LongConsumer operation) {
         this.operation = operation;
     }
 
-    /** What came of it. Rates are of the time until the last operation ended. */
+    /**
+ * The result of a run. The rate covers the time until the last operation finished.
+ */
     public record Result(double perSecond, long p50Ns, long p99Ns, long maxNs, long failed) {
         public static Result of(double perSecond, LatencyHistogram times, long failed) {
             return new Result(
@@ -44,7 +45,9 @@ public final class PacedLoad {
         }
     }
 
-    /** Runs for so long. */
+    /**
+ * Runs the load at the given rate for the given duration.
+ */
     public Result run(int perSecond, double seconds) throws InterruptedException {
         long startNs = System.nanoTime();
         long count = Math.round(perSecond * seconds);
@@ -60,7 +63,7 @@ public final class PacedLoad {
             var _ = Thread.ofVirtual().start(() -> one(number, dueNs));
         }
         if (!free.tryAcquire(IN_FLIGHT_MAX, END_SECONDS_MAX, TimeUnit.SECONDS)) {
-            throw new IllegalStateException("operations do not end");
+            throw new IllegalStateException("timed out waiting for operations to finish");
         }
         double took = (System.nanoTime() - startNs) / 1e9;
         synchronized (times) {

@@ -1,14 +1,12 @@
 package io.cyxcloud.perf.measure;
 
 /**
- * What we need of one line of {@code /proc/PID/stat}, see proc(5).
- *
- * @param pid process id
- * @param parentPid its parent
- * @param sessionId the process id of its session's leader
- * @param cpuTicks user and system time of the process and of its children that ended and were
- *     waited for; {@link #TICKS_PER_SECOND} to a second
- * @param residentPages memory that it has, in the kernel's pages
+ * Selected fields of {@code /proc/PID/stat}; see proc(5).
+ * @param pid the process id
+ * @param parentPid the parent's process id
+ * @param sessionId the session leader's process id
+ * @param cpuTicks the user and system time of the process and its reaped children, at {@link #TICKS_PER_SECOND}
+ * @param residentPages the resident set size, in pages
  */
 public record ProcStat(
         long pid, long parentPid, long sessionId, long cpuTicks, long residentPages) {

@@ -15,9 +15,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The running processes at one moment, read from {@code /proc}. Linux only. Immutable. */
+/**
+ * An immutable snapshot of the running processes, read from {@code /proc}. Linux only.
+ */
 public final class ProcessTable {
-    /** Of x86-64, and of most kernels for ARM. */
+    /**
+ * The page size on x86-64 and on most ARM kernels.
+ */
     private static final int PAGE_BYTES = 4_096;
 
     private final Map<Long, ProcStat> processes;
@@ -63,7 +67,9 @@ public final class ProcessTable {
         return Optional.ofNullable(processes.get(pid)).map(ProcStat::parentPid);
     }
 
-    /** The roots that run and all their descendants, each once. */
+    /**
+ * Returns the running roots and all their descendants.
+ */
     public Set<Long> treeOf(Collection<Long> roots) {
         Map<Long, List<Long>> children = new HashMap<>();
         processes
@@ -82,7 +88,9 @@ public final class ProcessTable {
         return tree;
     }
 
-    /** CPU seconds that the trees under the roots have used since they started. */
+    /**
+ * Returns the total CPU seconds used by the roots and their descendants.
+ */
     public double cpuSecondsOf(Collection<Long> roots) {
         long ticks = 0;
         for (long pid : treeOf(roots)) {
@@ -92,7 +100,9 @@ public final class ProcessTable {
         return (double) ticks / ProcStat.TICKS_PER_SECOND;
     }
 
-    /** Memory that the trees under the roots have; what processes share counts for each. */
+    /**
+ * Returns the resident memory of the roots and their descendants. Shared pages count once per process.
+ */
     public long residentBytesOf(Collection<Long> roots) {
         long pages = 0;
         for (long pid : treeOf(roots)) {

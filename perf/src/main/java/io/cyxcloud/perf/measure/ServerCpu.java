@@ -8,21 +8,23 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 
 /**
- * CPU time of the server under test: of the processes that are its roots, with all their
- * descendants.
- *
- * @param roots process ids; none when the server is elsewhere or not known
- * @param note what was found, in one line for the report
+ * Measures the CPU time of the server under test, as the sum over its process trees.
+ * @param roots the root process ids; empty if the server is remote or unknown
+ * @param note a line for the report that describes the measured processes
  */
 public record ServerCpu(List<Long> roots, String note) {
-    /** Processes of this cluster: a supervisor counts with the roles it started. */
+    /**
+ * Identifies CyxCloud processes, so that a supervisor is counted together with its children.
+ */
     private static final String COMMAND_MARK = "io.cyxcloud.infra";
 
     public ServerCpu {
         roots = List.copyOf(roots);
     }
 
-    /** The given processes or, when none is given, the one that listens at the endpoint. */
+    /**
+ * Selects the given processes or, if there are none, the one that listens at the endpoint.
+ */
     public static ServerCpu of(List<Long> pids, URI endpoint) {
         if (!ProcessTable.isSupported()) {
             return new ServerCpu(List.of(), "not measured: needs Linux's /proc");
@@ -31,7 +33,7 @@ public record ServerCpu(List<Long> roots, String note) {
         if (!pids.isEmpty()) {
             for (long pid : pids) {
                 if (!table.contains(pid)) {
-                    throw new IllegalArgumentException("no process " + pid + " runs here");
+                    throw new IllegalArgumentException("process " + pid + " is not running");
                 }
             }
             return new ServerCpu(pids, "processes " + pids + " and their children");
@@ -42,10 +44,12 @@ public record ServerCpu(List<Long> roots, String note) {
                                 .map(pid -> ListeningProcess.topmost(pid, COMMAND_MARK, table))
                         : Optional.empty();
         return found.map(pid -> new ServerCpu(List.of(pid), "process " + pid + " and its children"))
-                .orElseGet(() -> new ServerCpu(List.of(), "not measured: name it by --server-pid"));
+                .orElseGet(() -> new ServerCpu(List.of(), "not measured: specify --server-pid"));
     }
 
-    /** CPU seconds so far; empty when there is nothing to measure or a root has ended. */
+    /**
+ * Returns the CPU seconds so far, or empty if there are no roots or one has exited.
+ */
     public OptionalDouble seconds() {
         if (roots.isEmpty()) {
             return OptionalDouble.empty();

@@ -7,22 +7,18 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * This process and those that it starts, against all else on the machine. Linux shares a core among
- * sessions first, so nice values count only within one; see "The autogroup feature" in sched(7).
+ * Sets the CPU priority of this process and its children. Linux divides CPU time among sessions first, so nice values apply only within a session; see "The autogroup feature" in sched(7).
  */
 public final class Session {
     private Session() {}
 
     /**
-     * Gives the process a nice value, and its session, too, if it leads it: any other is somebody
-     * else's, and would keep the value.
-     *
-     * @return what came of it, for people
-     */
+ * Sets the nice value of this process, and of its session if it is the session leader. Any other session belongs to the caller and would keep the value afterwards.
+ * @return a human-readable description of the result
+ */
     public static String renice(int nice) {
         if (!Precedence.renice(nice)) {
-            return "nice %d is not allowed here: the machine's other work counts in the times"
-                    .formatted(nice);
+            return "nice %d is not allowed here: other load on the machine will affect the results".formatted(nice);
         }
         return "nice %d, for %s".formatted(nice, reniceOwn(nice) ? "the session" : "threads only");
     }
@@ -39,7 +35,7 @@ public final class Session {
                     StandardOpenOption.WRITE);
             return true;
         } catch (IOException e) {
-            return false; // a kernel without the feature
+            return false; // The kernel has no autogroup support.
         }
     }
 }

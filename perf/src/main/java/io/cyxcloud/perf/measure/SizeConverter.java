@@ -3,7 +3,9 @@ package io.cyxcloud.perf.measure;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Sizes on the command line. */
+/**
+ * Parses byte sizes in command-line options.
+ */
 public final class SizeConverter implements ITypeConverter<ByteSize> {
     @Override
     public ByteSize convert(String text) {

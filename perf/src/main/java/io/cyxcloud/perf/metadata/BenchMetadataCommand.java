@@ -31,15 +31,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code cyxcloud bench metadata}: look-ups, commits and listings at several sizes, in one run. */
+/**
+ * Implements {@code cyxcloud bench metadata}, which measures lookups, commits and listings at several key counts.
+ */
 @Command(
         name = "metadata",
         mixinStandardHelpOptions = true,
         description = {
-            "Measure look-ups, commits and listings of one metadata instance with one broker,",
-            "each in a process of its own, over HTTP/2 with mutual TLS; times count from when a",
-            "request was due. Each round is a line, with the CPU time of an operation in the",
-            "instance and in the other two; their medians are held against the floors."
+            "Measure lookups, commits and listings on one metadata instance and one broker, each in",
+            "its own process, over HTTP/2 with mutual TLS. Latency counts from a request's scheduled",
+            "start. Each round prints a line with the CPU time per operation in the instance and in",
+            "the other two processes. The medians are compared with the performance targets."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class BenchMetadataCommand implements Callable<Integer> {
@@ -47,7 +49,9 @@ public final class BenchMetadataCommand implements Callable<Integer> {
     private static final int WARMUP_KEYS = 10_000;
     private static final int WARMUP_STEPS = 3;
 
-    /** Full pages are too few to have the code compiled that runs once for each. */
+    /**
+ * Small pages, because full pages are too few to get the per-page code compiled.
+ */
     private static final int WARMUP_PAGE_KEYS = 40;
 
     @Spec CommandSpec spec;
@@ -57,7 +61,7 @@ public final class BenchMetadataCommand implements Callable<Integer> {
             split = ",",
             defaultValue = "100000,1000000",
             paramLabel = "N",
-            description = "how many keys there are, rising; default ${DEFAULT-VALUE}")
+            description = "Key counts to measure, in ascending order. Default: ${DEFAULT-VALUE}.")
     List<Long> keys;
 
     @Option(
@@ -65,38 +69,38 @@ public final class BenchMetadataCommand implements Callable<Integer> {
             split = ",",
             defaultValue = "LOOK_UPS,LISTING,COMMITS",
             paramLabel = "LOAD",
-            description = "what is measured; default ${DEFAULT-VALUE}")
+            description = "Loads to measure. Default: ${DEFAULT-VALUE}.")
     List<Load> loads;
 
     @Option(
             names = "--lookups",
             defaultValue = "5000",
             paramLabel = "N",
-            description = "look-ups a second, default ${DEFAULT-VALUE}")
+            description = "Lookups per second. Default: ${DEFAULT-VALUE}.")
     int lookups;
 
     @Option(
             names = "--commits",
             defaultValue = "3000",
             paramLabel = "N",
-            description = "commits a second, default ${DEFAULT-VALUE}")
+            description = "Commits per second. Default: ${DEFAULT-VALUE}.")
     int commits;
 
     @Option(
             names = "--seconds",
             defaultValue = "10",
             paramLabel = "S",
-            description = "time of a round, default ${DEFAULT-VALUE}")
+            description = "Duration of a round. Default: ${DEFAULT-VALUE}.")
     int seconds;
 
     @Option(
             names = "--rounds",
             defaultValue = "3",
             paramLabel = "N",
-            description = "of each load at each size, default ${DEFAULT-VALUE}")
+            description = "Rounds per load and key count. Default: ${DEFAULT-VALUE}.")
     int rounds;
 
-    @Option(names = "--check", description = "exit with 1 when a floor is missed")
+    @Option(names = "--check", description = "Exit with 1 if a target is missed.")
     boolean check;
 
     @Option(
@@ -104,12 +108,12 @@ public final class BenchMetadataCommand implements Callable<Integer> {
             defaultValue = "120",
             paramLabel = "S",
             description =
-                    "time before, in which the first keys are written; default ${DEFAULT-VALUE}")
+                    "Duration of the warm-up, which also writes the first keys. Default: ${DEFAULT-VALUE}.")
     int warmupSeconds;
 
     @Option(
             names = "--restore",
-            description = "in the end, delete the instance's state and wait until it is back")
+            description = "At the end, delete the instance's state and measure how long it takes to restore.")
     boolean restore;
 
     @Option(
@@ -117,8 +121,8 @@ public final class BenchMetadataCommand implements Callable<Integer> {
             defaultValue = "-15",
             paramLabel = "N",
             description = {
-                "precedence of all three over the machine's other work, -20 to 19: below 0 for",
-                "root only, 0 for none; default ${DEFAULT-VALUE}"
+                "Nice value of the three processes, from -20 to 19. Negative values need root;",
+                "0 gives no priority. Default: ${DEFAULT-VALUE}."
             })
     int nice;
 
@@ -147,13 +151,13 @@ public final class BenchMetadataCommand implements Callable<Integer> {
         for (long count : keys) {
             if (count < last) {
                 throw new ParameterException(
-                        spec.commandLine(), "--keys: expected rising numbers from " + WARMUP_KEYS);
+                        spec.commandLine(), "--keys: expected ascending numbers of at least " + WARMUP_KEYS);
             }
             last = count;
         }
         if (lookups < 1 || commits < 1 || seconds < 1 || rounds < 1 || warmupSeconds < 1) {
             throw new ParameterException(
-                    spec.commandLine(), "expected rates, rounds and times above 0");
+                    spec.commandLine(), "rates, rounds and durations must be positive");
         }
     }
 
@@ -175,7 +179,7 @@ public final class BenchMetadataCommand implements Callable<Integer> {
                 }
             }
         }
-        if (restore) { // the instance has to warm up anew after it
+        if (restore) { // Run this last, because the restarted instance is no longer warm.
             restore(cluster, objects.bucket());
         }
         return verdicts;
@@ -194,7 +198,9 @@ public final class BenchMetadataCommand implements Callable<Integer> {
         return measured;
     }
 
-    /** Half of it is commits, so slowly that there are no more keys than are to be measured. */
+    /**
+ * Warms up all loads. Commits take half of the time, at a rate that stays within the first key count.
+ */
     private void warmUp(Metadata metadata, BenchObjects objects) throws InterruptedException {
         progress("warming up for " + warmupSeconds + " s");
         double step = (double) warmupSeconds / WARMUP_STEPS;
@@ -216,7 +222,9 @@ public final class BenchMetadataCommand implements Callable<Integer> {
         };
     }
 
-    /** From the log's copy of the state; the process's start is part of it. */
+    /**
+ * Measures a restore from the changelogs, including process startup.
+ */
     private void restore(MetadataCluster cluster, BucketId bucket) throws Exception {
         long rows = written.get();
         ListQuery everywhere = new ListQuery(bucket, "", "", "", 1);
@@ -236,7 +244,7 @@ public final class BenchMetadataCommand implements Callable<Integer> {
                                 "us-east-1",
                                 System.currentTimeMillis()));
         if (!(reply instanceof BucketDone)) {
-            throw new IllegalStateException("no bucket: " + reply);
+            throw new IllegalStateException("could not create the bucket: " + reply);
         }
         return bucket;
     }
@@ -251,7 +259,7 @@ public final class BenchMetadataCommand implements Callable<Integer> {
         long startNs = System.nanoTime();
         objects.append(cluster.log(), from, count);
         written.set(count);
-        // a read waits until everything before it is folded, in every partition
+        // A listing waits until every partition has folded all earlier commands.
         ListQuery everywhere = new ListQuery(objects.bucket(), "", "", "", 1);
         MetadataCluster.awaitAnswer(() -> cluster.metadata().list(everywhere));
         progress(
@@ -287,7 +295,9 @@ public final class BenchMetadataCommand implements Callable<Integer> {
                 .run(rate, time);
     }
 
-    /** Lists everything, again and again until the time is over. */
+    /**
+ * Lists all keys repeatedly until the time is up.
+ */
     private static PacedLoad.Result list(
             Metadata metadata, BucketId bucket, int pageKeys, double time) {
         LatencyHistogram pages = new LatencyHistogram();
@@ -318,7 +328,7 @@ public final class BenchMetadataCommand implements Callable<Integer> {
         try {
             FolderTree.delete(folder);
         } catch (IOException | UncheckedIOException e) {
-            progress(folder + " is left: " + e.getMessage());
+            progress("could not delete " + folder + ": " + e.getMessage());
         }
     }
 }

@@ -22,7 +22,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** The objects of the benchmark: 16 MiB each, of one stream, as a gateway commits them. */
+/**
+ * Generates the benchmark's commits: 16 MiB single-stream objects, as a gateway would commit them.
+ */
 final class BenchObjects {
     private static final int APPENDS_IN_FLIGHT_MAX = 20_000;
     private static final int SIZE_BYTES = 16 << 20;
@@ -44,7 +46,9 @@ final class BenchObjects {
         return bucket;
     }
 
-    /** Keys as applications choose them: a folder of a thousand, and a name. */
+    /**
+ * Returns a typical application key, with 1,000 objects per prefix.
+ */
     static String key(long number) {
         return "folder-%06d/object-%09d".formatted(number / 1_000, number);
     }
@@ -79,7 +83,9 @@ final class BenchObjects {
                 new WriteCondition.Always());
     }
 
-    /** Appends the commits of these numbers, many at a time, and waits until all are in the log. */
+    /**
+ * Appends the commits for a range of object numbers concurrently, and waits until all are in the log.
+ */
     void append(EventLog log, long from, long end) throws InterruptedException {
         Semaphore free = new Semaphore(APPENDS_IN_FLIGHT_MAX);
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
@@ -104,7 +110,7 @@ final class BenchObjects {
         free.acquire(APPENDS_IN_FLIGHT_MAX);
         Throwable failed = failure.get();
         if (failed != null) {
-            throw new CompletionException("the log did not take a commit", failed);
+            throw new CompletionException("could not append a commit to the log", failed);
         }
     }
 }

@@ -1,9 +1,13 @@
 package io.cyxcloud.perf.metadata;
 
-/** What is measured, each with what it has to reach on two cores with one broker. */
+/**
+ * The metadata loads, each with its performance target on two cores with one broker.
+ */
 enum Load {
-    LOOK_UPS("look-ups", 5_000, 2),
-    /** Counts entries, in pages of 1,000, one after the other. */
+    LOOK_UPS("lookups", 5_000, 2),
+    /**
+ * Lists sequential pages of 1,000 keys. The rate counts entries.
+ */
     LISTING("listing", 100_000, Double.POSITIVE_INFINITY),
     COMMITS("commits", 3_000, 20);
 
@@ -18,14 +22,15 @@ enum Load {
     }
 
     /**
-     * For how many rounds' time it runs before it is measured. Look-ups follow writes, whose
-     * compactions and compilations go on for a while; commits would add too many keys meanwhile.
-     */
+ * Returns the unmeasured settling time, in rounds. Lookups need longer, because compactions and JIT compilation continue after the preceding writes. Commits would add too many keys in that time.
+ */
     double settlingRounds() {
         return this == LOOK_UPS ? 3 : 0.5;
     }
 
-    /** Whether it is offered at a rate and judged by its times. */
+    /**
+ * Returns whether the load runs at a fixed rate and is judged by its latency.
+ */
     boolean isPaced() {
         return this != LISTING;
     }

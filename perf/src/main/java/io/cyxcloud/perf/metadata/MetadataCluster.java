@@ -27,13 +27,14 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A broker and a metadata instance, in a process each, and a client over HTTP/2 with mutual TLS.
- * Thread-safe.
+ * A broker and a metadata instance in separate processes, with a client that uses HTTP/2 and mutual TLS. Thread-safe.
  */
 final class MetadataCluster implements AutoCloseable {
     private static final Duration CALL_MAX = Duration.ofSeconds(30);
 
-    /** Ten minutes: a slow machine folds a million commits in five. */
+    /**
+ * Ten minutes in total. A slow machine needs five to fold a million commits.
+ */
     private static final int CALLS_MAX = 20;
 
     private static final String INSTANCE = "placement";
@@ -50,7 +51,9 @@ final class MetadataCluster implements AutoCloseable {
         this.metadata = metadata;
     }
 
-    /** Starts in an empty folder; returns when there is an answer. */
+    /**
+ * Starts the cluster in an empty directory and returns once the instance responds.
+ */
     static MetadataCluster start(Path folder, Consumer<String> report) throws Exception {
         ConfigLoader loader = new ConfigLoader();
         loader.set("dev.dataDir", folder.toString(), "bench");
@@ -82,7 +85,7 @@ final class MetadataCluster implements AutoCloseable {
 
     private static MetadataCluster connect(DevCluster cluster, Path folder, CyxConfig config)
             throws Exception {
-        var _ = Precedence.shortenTurns(); // as a gateway does
+        var _ = Precedence.shortenTurns(); // Use the same scheduling settings as a gateway.
         Precedence.holdBackLongRunners();
         TlsFiles tls =
                 ClusterAuthority.openOrCreate(folder.resolve("pki"), Clock.systemUTC())
@@ -97,7 +100,9 @@ final class MetadataCluster implements AutoCloseable {
         return new MetadataCluster(cluster, config.placement().dataDir(), log, metadata);
     }
 
-    /** Asks until there is an answer, which may take as long as the instance has to fold. */
+    /**
+ * Retries a query until it succeeds, which may take as long as the instance needs to catch up.
+ */
     static void awaitAnswer(Supplier<?> question) {
         for (int attempt = 1; ; attempt++) {
             try {
@@ -112,11 +117,10 @@ final class MetadataCluster implements AutoCloseable {
     }
 
     /**
-     * Kills the instance, deletes what it keeps on disk and starts it again.
-     *
-     * @param question is asked until there is an answer
-     * @return seconds from the start to the answer
-     */
+ * Kills the instance, deletes its local state and restarts it.
+ * @param question a query to retry until it succeeds
+ * @return the seconds from the restart to the first response
+ */
     double restore(Supplier<?> question) throws Exception {
         cluster.stop(INSTANCE);
         FolderTree.delete(state);
@@ -126,7 +130,9 @@ final class MetadataCluster implements AutoCloseable {
         return (System.nanoTime() - startNs) / 1e9;
     }
 
-    /** Runs a load, and takes the processes' CPU time meanwhile. */
+    /**
+ * Runs a load and measures the processes' CPU time during it.
+ */
     Round measure(long keys, Callable<PacedLoad.Result> load) throws Exception {
         List<Long> instance = List.of(cluster.pid(INSTANCE));
         List<Long> all = List.of(ProcessHandle.current().pid());

@@ -3,12 +3,11 @@ package io.cyxcloud.perf.metadata;
 import io.cyxcloud.perf.measure.PacedLoad;
 
 /**
- * One measurement.
- *
- * @param keys how many there were when it began
- * @param result of a listing: entries a second, and the times of pages
- * @param instanceCores CPU time of the metadata instance, over the time that passed
- * @param otherCores the same of broker and client together
+ * One measurement round.
+ * @param keys the number of keys at the start
+ * @param result the rate and latencies; for listings, entries per second and latency per page
+ * @param instanceCores the metadata instance's CPU time divided by the elapsed time
+ * @param otherCores the same for the broker and the client together
  */
 record Round(long keys, PacedLoad.Result result, double instanceCores, double otherCores) {
     static final String HEADING =
@@ -29,9 +28,8 @@ record Round(long keys, PacedLoad.Result result, double instanceCores, double ot
     }
 
     /**
-     * CPU time of all three processes, in units of that of broker and client. Their work is the
-     * same however many keys there are, so a machine whose speed drifts does not change it.
-     */
+ * Returns the CPU time of all three processes relative to that of the broker and client. Their work does not depend on the key count, so the ratio is unaffected by drift in the machine's speed.
+ */
     double cost() {
         return (instanceCores + otherCores) / otherCores;
     }

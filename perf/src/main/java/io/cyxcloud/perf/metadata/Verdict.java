@@ -4,9 +4,13 @@ import io.cyxcloud.perf.measure.Median;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/** Whether a load reached what it has to, by the medians of its rounds; no operation may fail. */
+/**
+ * Whether a load met its performance target, judged by the medians of its rounds. No operation may fail.
+ */
 record Verdict(boolean met, String text) {
-    /** A paced load's time ends with its last answer, a little after its last request. */
+    /**
+ * Slightly below 1, because a fixed-rate run is timed until its last response.
+ */
     private static final double PACE_KEPT_MIN = 0.99;
 
     private static final double GROWTH_MAX = 1.10;
@@ -16,9 +20,7 @@ record Verdict(boolean met, String text) {
         double p99Ms = median(rounds, Round::p99Ms);
         long failed = rounds.stream().mapToLong(round -> round.result().failed()).sum();
         String text =
-                "%s at %d keys: %.0f/s (floor %d)"
-                        .formatted(
-                                load.label, rounds.getFirst().keys(), perSecond, load.perSecondMin);
+                "%s at %d keys: %.0f/s (target %d)".formatted(load.label, rounds.getFirst().keys(), perSecond, load.perSecondMin);
         if (!load.isPaced()) {
             return new Verdict(perSecond >= load.perSecondMin, text);
         }
@@ -26,11 +28,12 @@ record Verdict(boolean met, String text) {
                 perSecond >= PACE_KEPT_MIN * load.perSecondMin
                         && p99Ms < load.p99MsBelow
                         && failed == 0,
-                "%s, p99 %.2f ms (to be under %.0f), %d failed"
-                        .formatted(text, p99Ms, load.p99MsBelow, failed));
+                "%s, p99 %.2f ms (target under %.0f), %d failed".formatted(text, p99Ms, load.p99MsBelow, failed));
     }
 
-    /** Of {@link Round#cost} from few keys to many. */
+    /**
+ * Checks how much {@link Round#cost} grows from a small key count to a large one.
+ */
     static Verdict ofGrowth(Load load, List<Round> few, List<Round> many) {
         double growth = median(many, Round::cost) / median(few, Round::cost);
         return new Verdict(

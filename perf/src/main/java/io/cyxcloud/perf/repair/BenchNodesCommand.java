@@ -25,13 +25,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code cyxcloud bench nodes}: what many nodes cost, and the loss of all of a datacenter. */
+/**
+ * Implements {@code cyxcloud bench nodes}, which measures the idle cost of many nodes and the recovery from a datacenter loss.
+ */
 @Command(
         name = "nodes",
         mixinStandardHelpOptions = true,
         description = {
-            "Run many storage nodes on this machine, each with a store, port and certificate of its",
-            "own; measure what they cost at rest, then take a datacenter away for good."
+            "Run many storage nodes on this machine, each with its own store, port and certificate.",
+            "Measure their idle resource usage, then the recovery from losing a datacenter."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class BenchNodesCommand implements Callable<Integer> {
@@ -51,14 +53,14 @@ public final class BenchNodesCommand implements Callable<Integer> {
             names = "--nodes",
             defaultValue = "100",
             paramLabel = "N",
-            description = "default ${DEFAULT-VALUE}")
+            description = "Number of nodes. Default: ${DEFAULT-VALUE}.")
     int nodes;
 
     @Option(
             names = "--datacenters",
             defaultValue = "5",
             paramLabel = "N",
-            description = "that they stand in, default ${DEFAULT-VALUE}")
+            description = "Number of datacenters. Default: ${DEFAULT-VALUE}.")
     int datacenters;
 
     @Option(
@@ -66,14 +68,14 @@ public final class BenchNodesCommand implements Callable<Integer> {
             defaultValue = "256MiB",
             paramLabel = "SIZE",
             converter = SizeConverter.class,
-            description = "what is stored, default ${DEFAULT-VALUE}")
+            description = "Amount of data to store. Default: ${DEFAULT-VALUE}.")
     ByteSize data;
 
     @Option(
             names = "--seconds",
             defaultValue = "30",
             paramLabel = "S",
-            description = "of the measurement at rest, default ${DEFAULT-VALUE}")
+            description = "Duration of the idle measurement. Default: ${DEFAULT-VALUE}.")
     int seconds;
 
     @Override
@@ -106,7 +108,9 @@ public final class BenchNodesCommand implements Callable<Integer> {
         }
     }
 
-    /** Nobody asks anything of the cluster. */
+    /**
+ * Measures CPU time and memory while the cluster receives no requests.
+ */
     private void atRest(WholeCluster cluster) throws InterruptedException {
         List<Long> self = List.of(ProcessHandle.current().pid());
         double cpu = ProcessTable.read().cpuSecondsOf(self);
@@ -115,8 +119,7 @@ public final class BenchNodesCommand implements Callable<Integer> {
         long residentBytes = ProcessTable.read().residentBytesOf(self);
         out().printf(
                         Locale.ROOT,
-                        "at rest, with the broker and all other roles: %.1f ms of CPU time a second and"
-                                + " %.1f MB of memory a node%n",
+                        "idle, including the broker and all other roles: %.1f ms of CPU time per second and %.1f MB of memory per node%n",
                         used * 1e3 / seconds / nodes,
                         residentBytes / 1e6 / nodes);
         printRates(cluster, Duration.ofSeconds(seconds));
@@ -128,7 +131,7 @@ public final class BenchNodesCommand implements Callable<Integer> {
             TOPICS.forEach(topic ->
                     out().printf(
                                     Locale.ROOT,
-                                    "%s: %.1f records a second%n",
+                                    "%s: %.1f records per second%n",
                                     topic.name(),
                                     found.getOrDefault(topic, 0.0)));
         }
@@ -151,7 +154,7 @@ public final class BenchNodesCommand implements Callable<Integer> {
         }
         out().printf(
                         Locale.ROOT,
-                        "%d nodes of a datacenter are gone; all %d objects were read%n",
+                        "stopped the %d nodes of one datacenter; all %d objects are readable%n",
                         lost.size(),
                         count);
         cluster.awaitHealthy(nodes - lost.size());
@@ -159,13 +162,13 @@ public final class BenchNodesCommand implements Callable<Integer> {
         List<ChunkLocation> chunks = cluster.chunks();
         out().printf(
                         Locale.ROOT,
-                        "known after %.1f s: %d of %d chunks miss shards%n",
+                        "detected after %.1f s: %d of %d chunks are missing shards%n",
                         since(startNs),
                         degraded(chunks),
                         chunks.size());
         WholeCluster.await(() -> degraded(cluster.chunks()) == 0);
         double took = since(startNs);
-        out().printf(Locale.ROOT, "all of them whole again after %.1f s%n", took);
+        out().printf(Locale.ROOT, "fully repaired after %.1f s%n", took);
         printRates(cluster, Duration.ofSeconds(Math.round(took)));
     }
 

@@ -23,13 +23,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code cyxcloud bench rebalance}: what clients notice of it, and whether it keeps its budget. */
+/**
+ * Implements {@code cyxcloud bench rebalance}, which measures the effect of rebalancing on clients and its use of the budget.
+ */
 @Command(
         name = "rebalance",
         mixinStandardHelpOptions = true,
         description = {
-            "Measure GETs on a cluster on this machine that two empty nodes have joined, while",
-            "shards are moved to them and while not, and how much of the budget the moves take."
+            "Add two empty nodes to a cluster on this machine. Measure GET latency with and without",
+            "rebalancing, and how much of the rebalance budget the moves use."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class BenchRebalanceCommand implements Callable<Integer> {
@@ -43,7 +45,7 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
             defaultValue = "4GiB",
             paramLabel = "SIZE",
             converter = SizeConverter.class,
-            description = "what is stored, default ${DEFAULT-VALUE}")
+            description = "Amount of data to store. Default: ${DEFAULT-VALUE}.")
     ByteSize data;
 
     @Option(
@@ -51,24 +53,26 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
             defaultValue = "10000000000",
             paramLabel = "SIZE",
             converter = SizeConverter.class,
-            description = "what a node gives and takes in an hour, default ${DEFAULT-VALUE}")
+            description = "Bytes that a node may send and receive per hour. Default: ${DEFAULT-VALUE}.")
     ByteSize budget;
 
     @Option(
             names = "--gets",
             defaultValue = "50",
             paramLabel = "N",
-            description = "GETs of 1 MiB a second, default ${DEFAULT-VALUE}")
+            description = "GETs of 1 MiB per second. Default: ${DEFAULT-VALUE}.")
     int gets;
 
     @Option(
             names = "--seconds",
             defaultValue = "40",
             paramLabel = "S",
-            description = "of each measurement, default ${DEFAULT-VALUE}")
+            description = "Duration of each phase. Default: ${DEFAULT-VALUE}.")
     int seconds;
 
-    /** What was measured in some time. */
+    /**
+ * The GET results and time range of one phase.
+ */
     private record Phase(PacedLoad.Result gets, long sinceMs, long untilMs) {}
 
     @Override
@@ -80,7 +84,7 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
                         "dev.nodes",
                         String.valueOf(NODES),
                         "dev.nodeCapacity",
-                        String.valueOf(data.bytes() / 4), // a node holds a tenth of the data
+                        String.valueOf(data.bytes() / 4), // Each node holds about a tenth of the data.
                         "repair.rebalanceBytesPerHour",
                         String.valueOf(budget.bytes()));
         try (WholeCluster cluster = WholeCluster.start(folder, settings, err::println);
@@ -116,16 +120,16 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
         Phase after = load(objects);
 
         print("before", before, 0);
-        print("begins", burst, taken(cluster, joining, burst));
+        print("burst", burst, taken(cluster, joining, burst));
         double moved = taken(cluster, joining, steady);
-        print("goes on", steady, moved);
+        print("steady", steady, moved);
         print("after", after, 0);
         double quietNs = (before.gets().p99Ns() + after.gets().p99Ns()) / 2.0;
         spec.commandLine()
                 .getOut()
                 .printf(
                         Locale.ROOT,
-                        "p99 %+.0f %%; each joining node took %.0f %% of its budget%n",
+                        "p99 %+.0f %%; each joining node used %.0f %% of its budget%n",
                         100 * (steady.gets().p99Ns() / quietNs - 1),
                         100 * moved * 3_600 / budget.bytes());
         spec.commandLine().getOut().flush();
@@ -137,7 +141,9 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
         return new Phase(result, sinceMs, System.currentTimeMillis());
     }
 
-    /** Bytes a second that one of the nodes took on average. */
+    /**
+ * Returns the mean bytes per second that each of the nodes received.
+ */
     private static double taken(WholeCluster cluster, List<String> nodes, Phase phase) {
         Map<ChunkId, Integer> sizes = new HashMap<>();
         cluster.chunks().forEach(chunk -> sizes.put(chunk.chunk(), chunk.shardSizeBytes()));
@@ -166,8 +172,7 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
                 .getOut()
                 .printf(
                         Locale.ROOT,
-                        "%-8s %5.0f GETs/s, p50 %.1f ms, p99 %.1f ms, %d failed; a joining node"
-                                + " takes %.2f MB/s%n",
+                        "%-8s %5.0f GETs/s, p50 %.1f ms, p99 %.1f ms, %d failed; a joining node receives %.2f MB/s%n",
                         phase,
                         result.perSecond(),
                         result.p50Ns() / 1e6,

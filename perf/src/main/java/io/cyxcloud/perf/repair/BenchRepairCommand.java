@@ -28,20 +28,24 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code cyxcloud bench repair}: how fast a cluster rebuilds a node, and how fast it could. */
+/**
+ * Implements {@code cyxcloud bench repair}, which compares automatic repair of a lost node with the machine's raw rebuild rate.
+ */
 @Command(
         name = "repair",
         mixinStandardHelpOptions = true,
         description = {
-            "Measure how fast a cluster on this machine rebuilds by itself what a lost node held,",
-            "and how fast the same machine is when it only reads, decodes and writes."
+            "Measure how fast a cluster on this machine automatically repairs a lost node, compared",
+            "with only reading, decoding and writing the same shards."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class BenchRepairCommand implements Callable<Integer> {
     private static final int OBJECT_BYTES = 16 << 20;
     private static final String REPAIR = "repair";
 
-    /** A shard may be on two nodes for a while, and another one still needs a place. */
+    /**
+ * One shard may temporarily occupy two nodes while another still needs a target.
+ */
     private static final int SPARE_NODES = 1;
 
     @Spec CommandSpec spec;
@@ -51,21 +55,21 @@ public final class BenchRepairCommand implements Callable<Integer> {
             defaultValue = "1GiB",
             paramLabel = "SIZE",
             converter = SizeConverter.class,
-            description = "what is stored, default ${DEFAULT-VALUE}")
+            description = "Amount of data to store. Default: ${DEFAULT-VALUE}.")
     ByteSize data;
 
     @Option(
             names = "--rounds",
             defaultValue = "3",
             paramLabel = "N",
-            description = "each loses two nodes; the first warms up; default ${DEFAULT-VALUE}")
+            description = "Number of rounds. Each loses two nodes, and the first is a warm-up. Default: ${DEFAULT-VALUE}.")
     int rounds;
 
     @Option(
-            names = "--at-once",
+            names = "--concurrency",
             defaultValue = "8",
             paramLabel = "N",
-            description = "chunks rebuilt at once without repair's plane, default ${DEFAULT-VALUE}")
+            description = "Chunks rebuilt concurrently in the direct baseline. Default: ${DEFAULT-VALUE}.")
     int atOnce;
 
     @Override
@@ -92,14 +96,18 @@ public final class BenchRepairCommand implements Callable<Integer> {
         }
     }
 
-    /** The last of each datacenter first. */
+    /**
+ * Orders the nodes so that the last node of each datacenter comes first.
+ */
     private static List<String> inTurn(List<String> nodes) {
         return nodes.stream()
                 .sorted(Comparator.comparing((String node) -> node.split("-n", 2)[1]).reversed())
                 .toList();
     }
 
-    /** From the first command to the last outcome: that the node was missed first is no matter. */
+    /**
+ * Times automatic repair from the first command to the last outcome, which excludes failure detection.
+ */
     private static RebuildRate byItself(WholeCluster cluster, String victim) throws Exception {
         Map<ChunkId, Integer> sizes = new HashMap<>();
         cluster.chunks().forEach(chunk -> sizes.put(chunk.chunk(), chunk.shardSizeBytes()));
@@ -151,7 +159,9 @@ public final class BenchRepairCommand implements Callable<Integer> {
         return rate;
     }
 
-    /** Chunks of which a node alone has a shard; what failed nodes had is still listed. */
+    /**
+ * Counts the chunks with a shard that only this node holds. Copies on failed nodes are still listed and must be ignored.
+ */
     private static long held(WholeCluster cluster, String node) {
         NodeId id = new NodeId(node);
         return cluster.chunks().stream()
@@ -175,8 +185,7 @@ public final class BenchRepairCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         out.printf(
                 Locale.ROOT,
-                "round %d: by itself %d shards, %.1f MB/s; only read, decode, write: %d shards,"
-                        + " %.1f MB/s; %.0f %%%n",
+                "round %d: automatic repair %d shards, %.1f MB/s; direct rebuild %d shards, %.1f MB/s; %.0f %%%n",
                 round,
                 plane.shards(),
                 plane.megabytesPerSecond(),

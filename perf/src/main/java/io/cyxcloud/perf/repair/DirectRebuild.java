@@ -24,8 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Rebuilds missing shards as repair's agent does, but all that it has to know is known before:
- * shards are read, decoded and written, and nothing is decided, asked or logged in between.
+ * The baseline for repair throughput. It reads, decodes and writes shards like a repair agent, but with precomputed targets and no decisions, queries or log appends in between.
  */
 final class DirectRebuild {
     private final WholeCluster cluster;
@@ -36,7 +35,9 @@ final class DirectRebuild {
         this.atOnce = atOnce;
     }
 
-    /** Rebuilds what the chunks miss; returns how fast. */
+    /**
+ * Rebuilds the chunks' missing shards and returns the rate.
+ */
     RebuildRate run(List<ChunkLocation> degraded) throws Exception {
         List<Callable<Long>> work = new ArrayList<>();
         try (EventLog log = new EventLog(cluster.kafka(), "bench", EventLog.Limits.PATIENT);
@@ -76,7 +77,9 @@ final class DirectRebuild {
         return targets.size();
     }
 
-    /** Any nodes that have nothing of the chunk. */
+    /**
+ * Picks arbitrary target nodes that hold no shard of the chunk.
+ */
     private Map<Integer, NodeInfo> targets(ChunkLocation chunk) {
         List<NodeId> taken = chunk.shards().stream().map(ShardLocation::node).toList();
         List<NodeInfo> free =

@@ -1,9 +1,8 @@
 package io.cyxcloud.perf.repair;
 
 /**
- * How fast shards were rebuilt.
- *
- * @param bytes of these shards; k times as many were read
+ * The throughput of a rebuild.
+ * @param bytes the size of the rebuilt shards; k times as much was read
  */
 record RebuildRate(long shards, long bytes, double seconds) {
     double megabytesPerSecond() {

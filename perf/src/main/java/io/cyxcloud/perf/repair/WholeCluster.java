@@ -37,8 +37,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A whole cluster, all of it but the broker in this process, and what a benchmark asks it. For one
- * thread.
+ * A complete cluster for benchmarks, with every role except the broker in this process. Not thread-safe.
  */
 final class WholeCluster implements AutoCloseable {
     private static final String ORIGIN = "bench";
@@ -59,7 +58,9 @@ final class WholeCluster implements AutoCloseable {
         this.watch = ClusterWatch.begin(config, COUNT_MAX);
     }
 
-    /** Starts in an empty folder; returns when objects can be stored. */
+    /**
+ * Starts the cluster in an empty directory and returns once it accepts writes.
+ */
     static WholeCluster start(Path folder, Map<String, String> settings, Consumer<String> report)
             throws Exception {
         ConfigLoader loader = new ConfigLoader();
@@ -100,12 +101,16 @@ final class WholeCluster implements AutoCloseable {
         return new PlacedChunkDirectory(context.cluster(), context.metadata(config));
     }
 
-    /** The caller closes it. */
+    /**
+ * Creates a shard client, which the caller must close.
+ */
     ShardClient shardClient() throws IOException {
         return context.shardClient(config);
     }
 
-    /** A client of its gateway. */
+    /**
+ * Creates a client of the cluster's gateway.
+ */
     StoredObjects objects(int sizeBytes) {
         return new StoredObjects(
                 URI.create("http://127.0.0.1:" + cluster.ports().gateway()),
@@ -113,7 +118,9 @@ final class WholeCluster implements AutoCloseable {
                 sizeBytes);
     }
 
-    /** Where all chunks are that were ever placed. */
+    /**
+ * Returns the locations of all chunks ever placed.
+ */
     List<ChunkLocation> chunks() {
         Set<ChunkId> placed = new LinkedHashSet<>();
         EventTail<?> tail = new EventTail<>(kafka(), Topics.PLACEMENTS, EventTail.From.BEGINNING);
@@ -132,7 +139,9 @@ final class WholeCluster implements AutoCloseable {
         return found;
     }
 
-    /** Waits until the cluster knows that the node has failed. */
+    /**
+ * Waits until the cluster has marked the node as failed.
+ */
     void awaitFailed(String node) throws InterruptedException {
         await(() -> hasFailed(new NodeId(node)));
     }
@@ -145,7 +154,9 @@ final class WholeCluster implements AutoCloseable {
         await(() -> map().healthyCount() == count);
     }
 
-    /** Waits until so many chunks miss shards. */
+    /**
+ * Waits until exactly this many chunks are degraded.
+ */
     void awaitDegraded(long count) throws InterruptedException {
         AtomicReference<@Nullable Redundancy> last = new AtomicReference<>();
         try {
@@ -158,11 +169,13 @@ final class WholeCluster implements AutoCloseable {
             });
         } catch (IllegalStateException e) {
             throw new IllegalStateException(
-                    "%d chunks are to miss shards, but: %s".formatted(count, last), e);
+                    "expected %d degraded chunks, but found: %s".formatted(count, last), e);
         }
     }
 
-    /** Has no shards moved for balance until {@code resume}. */
+    /**
+ * Runs {@code cyxcloud rebalance} with {@code pause} or {@code resume}.
+ */
     void rebalance(String order) {
         int exit =
                 CyxCloud.commandLine()
@@ -172,7 +185,7 @@ final class WholeCluster implements AutoCloseable {
                                 "--bootstrap",
                                 config.kafka().bootstrapServers());
         if (exit != 0) {
-            throw new IllegalStateException("rebalance " + order + ": " + exit);
+            throw new IllegalStateException("rebalance " + order + " exited with code " + exit);
         }
     }
 
@@ -180,7 +193,7 @@ final class WholeCluster implements AutoCloseable {
         long endNs = System.nanoTime() + WAIT_MAX.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - endNs > 0) {
-                throw new IllegalStateException("not so after " + WAIT_MAX);
+                throw new IllegalStateException("condition not met within " + WAIT_MAX);
             }
             Thread.sleep(BETWEEN_LOOKS);
         }

@@ -4,22 +4,21 @@ import java.net.URI;
 import java.util.regex.Pattern;
 
 /**
- * What a run does.
- *
- * @param endpoint http or https address; requests are path style
- * @param bucket made when absent, and then removed at the end
- * @param keyPrefix what the run's keys begin with: of its own, so that runs do not meet
- * @param sizeBytes of each object
- * @param concurrency connections, each with one request in flight
- * @param seconds measured time
- * @param warmupSeconds load before that, not measured
- * @param mix which operations
- * @param objectCount objects made beforehand for GETs to read
- * @param signPayload hash every body for the signature, rather than UNSIGNED-PAYLOAD
- * @param verify check all bytes of every GET, rather than length and first bytes
- * @param keep leave bucket and objects in place
- * @param requestTimeoutSeconds after which a request counts as an error
- * @param seed of the bodies
+ * The parameters of an S3 benchmark run.
+ * @param endpoint an http or https URL; requests use path style
+ * @param bucket created if absent, in which case it is also deleted at the end
+ * @param keyPrefix a prefix unique to this run, so that concurrent runs do not collide
+ * @param sizeBytes the size of each object
+ * @param concurrency the number of connections, each with one request in flight
+ * @param seconds the measured duration
+ * @param warmupSeconds the duration of the unmeasured warm-up
+ * @param mix the operations to run
+ * @param objectCount the number of objects stored beforehand for GETs
+ * @param signPayload whether to hash each body for the signature instead of using UNSIGNED-PAYLOAD
+ * @param verify whether to check every byte of a GET instead of only its length and first bytes
+ * @param keep whether to leave the bucket and objects in place
+ * @param requestTimeoutSeconds the time after which a request counts as an error
+ * @param seed the seed for the object bodies
  */
 public record BenchPlan(
         URI endpoint,
@@ -48,7 +47,7 @@ public record BenchPlan(
         require(
                 (scheme.equals("http") || scheme.equals("https")) && endpoint.getHost() != null,
                 "endpoint " + endpoint + ": expected http://HOST:PORT or https://HOST:PORT");
-        require(BUCKET.matcher(bucket).matches(), "bucket '" + bucket + "' is no S3 bucket name");
+        require(BUCKET.matcher(bucket).matches(), "'" + bucket + "' is not a valid S3 bucket name");
         within("size", sizeBytes, 0, Payload.SIZE_BYTES_MAX);
         within("concurrency", concurrency, 1, CONCURRENCY_MAX);
         within("seconds", seconds, 1, SECONDS_MAX);
@@ -57,7 +56,9 @@ public record BenchPlan(
         within("request timeout seconds", requestTimeoutSeconds, 1, SECONDS_MAX);
     }
 
-    /** Enough objects that a server's caches see more than one, within half a GiB. */
+    /**
+ * Returns enough objects to exercise a server's caches, aiming for at most half a GiB in total.
+ */
     static int objectCountFor(long sizeBytes, int concurrency) {
         long count = Math.min(PREPARED_COUNT_MAX, PREPARED_BYTES / Math.max(1, sizeBytes));
         return (int) Math.max(concurrency, count);

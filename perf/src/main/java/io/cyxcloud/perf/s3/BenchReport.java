@@ -5,15 +5,14 @@ import java.util.OptionalDouble;
 import java.util.SortedMap;
 
 /**
- * What a run measured.
- *
- * @param plan what was asked for
- * @param seconds that were measured: fewer than planned when it was stopped
- * @param tally latencies and errors
- * @param clientCpuSeconds of this process in that time
- * @param serverCpuSeconds of the server's processes in that time, when known
- * @param serverNote which those are, or why they are not known
- * @param isComplete false when it was stopped before its time
+ * The results of an S3 benchmark run.
+ * @param plan the run's parameters
+ * @param seconds the measured duration, which is shorter than planned if the run was stopped
+ * @param tally the latencies and errors
+ * @param clientCpuSeconds this process's CPU time during the measurement
+ * @param serverCpuSeconds the server's CPU time during the measurement, if known
+ * @param serverNote the server processes measured, or why none were
+ * @param isComplete false if the run was stopped early
  */
 record BenchReport(
         BenchPlan plan,
@@ -36,12 +35,16 @@ record BenchReport(
         return seconds <= 0 ? 0 : operations.count() / seconds;
     }
 
-    /** Of 1,000,000 bytes. */
+    /**
+ * Returns the throughput in 10^6 bytes per second.
+ */
     double megabytesPerSecond(LatencyHistogram operations) {
         return operationsPerSecond(operations) * plan.sizeBytes() / 1e6;
     }
 
-    /** CPU seconds to each GiB of bodies moved; empty when nothing was. */
+    /**
+ * Returns the CPU seconds per GiB transferred, or empty if nothing was transferred.
+ */
     OptionalDouble perGib(OptionalDouble cpuSeconds) {
         double gib = all().count() * (double) plan.sizeBytes() / GIB;
         return cpuSeconds.isPresent() && gib > 0
@@ -49,7 +52,9 @@ record BenchReport(
                 : OptionalDouble.empty();
     }
 
-    /** CPU seconds to each thousand operations; empty when there were none. */
+    /**
+ * Returns the CPU seconds per 1,000 operations, or empty if there were none.
+ */
     OptionalDouble perThousand(OptionalDouble cpuSeconds) {
         long count = all().count();
         return cpuSeconds.isPresent() && count > 0

@@ -26,15 +26,19 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code cyxcloud bench s3}: load on any S3 endpoint, with one report at the end. */
+/**
+ * Implements {@code cyxcloud bench s3}, which loads any S3 endpoint and prints a report.
+ */
 @Command(
         name = "s3",
         mixinStandardHelpOptions = true,
         description = "Measure PUT, GET or both against any S3 endpoint (path style).",
-        footer = "Exit code: 0 without errors, 1 when a request failed, 2 for wrong options.")
+        footer = "Exit code: 0 on success, 1 if a request failed, 2 for invalid options.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class BenchS3Command implements Callable<Integer> {
-    /** Time for the report and the clean-up after Ctrl-C. */
+    /**
+ * The time allowed for the report and the cleanup after Ctrl-C.
+ */
     private static final long STOP_SECONDS_MAX = 30;
 
     private static final boolean ON_TERMINAL =
@@ -46,19 +50,19 @@ public final class BenchS3Command implements Callable<Integer> {
             names = "--endpoint",
             defaultValue = "http://127.0.0.1:9000",
             paramLabel = "URL",
-            description = "default ${DEFAULT-VALUE}")
+            description = "S3 endpoint. Default: ${DEFAULT-VALUE}.")
     URI endpoint;
 
     @Option(
             names = "--access-key",
             paramLabel = "KEY",
-            description = "default: AWS_ACCESS_KEY_ID, else the development cluster's")
+            description = "Access key. Default: AWS_ACCESS_KEY_ID, or the development cluster's key.")
     @Nullable String accessKey;
 
     @Option(
             names = "--secret-key",
             paramLabel = "SECRET",
-            description = "default: AWS_SECRET_ACCESS_KEY, else the development cluster's")
+            description = "Secret key. Default: AWS_SECRET_ACCESS_KEY, or the development cluster's secret.")
     @Nullable String secretKey;
 
     @Option(
@@ -66,22 +70,21 @@ public final class BenchS3Command implements Callable<Integer> {
             defaultValue = "data",
             paramLabel = "DIR",
             description =
-                    "the development cluster's folder, for its credentials;"
-                            + " default ${DEFAULT-VALUE}")
+                    "Data directory of the development cluster whose credentials to use. Default: ${DEFAULT-VALUE}.")
     Path data;
 
     @Option(
             names = "--region",
             defaultValue = "us-east-1",
             paramLabel = "NAME",
-            description = "default ${DEFAULT-VALUE}")
+            description = "Region to sign requests for. Default: ${DEFAULT-VALUE}.")
     String region;
 
     @Option(
             names = "--bucket",
             defaultValue = "cyxcloud-bench",
             paramLabel = "NAME",
-            description = "made when absent; default ${DEFAULT-VALUE}")
+            description = "Bucket to use, created if absent. Default: ${DEFAULT-VALUE}.")
     String bucket;
 
     @Option(
@@ -89,28 +92,28 @@ public final class BenchS3Command implements Callable<Integer> {
             defaultValue = "16MiB",
             paramLabel = "SIZE",
             converter = SizeConverter.class,
-            description = "of each object, 0 to 512MiB; default ${DEFAULT-VALUE}")
+            description = "Object size, from 0 to 512MiB. Default: ${DEFAULT-VALUE}.")
     ByteSize size;
 
     @Option(
             names = "--concurrency",
             defaultValue = "8",
             paramLabel = "N",
-            description = "requests in flight; default ${DEFAULT-VALUE}")
+            description = "Requests in flight. Default: ${DEFAULT-VALUE}.")
     int concurrency;
 
     @Option(
             names = "--seconds",
             defaultValue = "20",
             paramLabel = "N",
-            description = "measured time; default ${DEFAULT-VALUE}")
+            description = "Duration of the measurement. Default: ${DEFAULT-VALUE}.")
     int seconds;
 
     @Option(
             names = "--warmup-seconds",
             defaultValue = "3",
             paramLabel = "N",
-            description = "load before that; default ${DEFAULT-VALUE}")
+            description = "Duration of the warm-up. Default: ${DEFAULT-VALUE}.")
     int warmupSeconds;
 
     @Option(
@@ -118,29 +121,29 @@ public final class BenchS3Command implements Callable<Integer> {
             defaultValue = "put",
             paramLabel = "MIX",
             converter = MixConverter.class,
-            description = "put, get or mixed (70 %% GET); default ${DEFAULT-VALUE}")
+            description = "Operations: put, get or mixed (70 %% GET). Default: ${DEFAULT-VALUE}.")
     Mix mix;
 
     @Option(
             names = "--objects",
             paramLabel = "N",
-            description = "objects that GETs read; default: half a GiB of them, at most 2,000")
+            description = "Number of objects for GETs to read. Default: half a GiB of objects, at most 2,000.")
     @Nullable Integer objectCount;
 
-    @Option(names = "--signed-payload", description = "hash every body for its signature")
+    @Option(names = "--signed-payload", description = "Hash every body for its signature.")
     boolean signPayload;
 
-    @Option(names = "--unsigned-payload", description = "do not hash bodies; the default")
+    @Option(names = "--unsigned-payload", description = "Do not hash bodies (the default).")
     boolean unsignedPayload;
 
-    @Option(names = "--verify", description = "check every byte of every GET by CRC32C")
+    @Option(names = "--verify", description = "Verify every byte of every GET with CRC32C.")
     boolean verify;
 
     @Option(
             names = "--request-timeout-seconds",
             defaultValue = "60",
             paramLabel = "N",
-            description = "default ${DEFAULT-VALUE}")
+            description = "Time after which a request counts as an error. Default: ${DEFAULT-VALUE}.")
     int requestTimeoutSeconds;
 
     @Option(
@@ -148,14 +151,13 @@ public final class BenchS3Command implements Callable<Integer> {
             paramLabel = "PID",
             arity = "1..*",
             description =
-                    "the server's processes, whose CPU time is measured with their"
-                            + " children's; default: the local process that listens at the endpoint")
+                    "Server processes whose CPU time to measure, including their children. Default: the local process that listens at the endpoint.")
     List<Long> serverPids = new ArrayList<>();
 
-    @Option(names = "--keep", description = "leave bucket and objects in place")
+    @Option(names = "--keep", description = "Keep the bucket and objects after the run.")
     boolean keep;
 
-    @Option(names = "--json", description = "print the report as one line of JSON")
+    @Option(names = "--json", description = "Print the report as one line of JSON.")
     boolean json;
 
     static final class MixConverter implements ITypeConverter<Mix> {
@@ -173,17 +175,14 @@ public final class BenchS3Command implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (signPayload && unsignedPayload) {
-            throw wrong("--signed-payload and --unsigned-payload exclude each other");
+            throw wrong("--signed-payload and --unsigned-payload are mutually exclusive");
         }
         Credentials credentials =
                 CredentialSource.find(
                                 accessKey, secretKey, System.getenv(), data.resolve("credentials"))
                         .orElseThrow(() ->
                                 wrong(
-                                        "no credentials: give --access-key and"
-                                                + " --secret-key, or set"
-                                                + " AWS_ACCESS_KEY_ID and"
-                                                + " AWS_SECRET_ACCESS_KEY"));
+                                        "no credentials: pass --access-key and --secret-key, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"));
         S3Bench bench;
         try {
             bench =
@@ -251,8 +250,8 @@ public final class BenchS3Command implements Callable<Integer> {
     }
 
     /**
-     * On a terminal each line takes the place of the last; elsewhere only the report is printed.
-     */
+ * Overwrites the progress line on a terminal. Otherwise prints only cleanup failures.
+ */
     private void showProgress(String line) {
         if (ON_TERMINAL) {
             System.err.printf("\r%-78s", line);
@@ -278,7 +277,7 @@ public final class BenchS3Command implements Callable<Integer> {
         try {
             var _ = Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException alreadyShuttingDown) {
-            // the hook runs and has been told that the report is out
+            // The hook is already running, and the latch has released it.
         }
     }
 }

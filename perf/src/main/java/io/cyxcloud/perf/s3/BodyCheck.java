@@ -4,8 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Compares a body, as it arrives, with what was stored: its length and its first bytes, and with
- * {@code full} the CRC32C of all of it. One per response; not thread-safe.
+ * Verifies a response body as it arrives. It checks the length and the first bytes and, with {@code full}, the CRC32C of the entire body. One per response; not thread-safe.
  */
 final class BodyCheck implements BodySink {
     private final Payload payload;
@@ -35,7 +34,9 @@ final class BodyCheck implements BodySink {
         }
     }
 
-    /** True when everything that was asked for arrived and is what was stored. */
+    /**
+ * Returns whether the body is complete and matches the stored object.
+ */
     boolean passes() {
         return receivedBytes == payload.sizeBytes()
                 && !prefixDiffers

@@ -3,9 +3,13 @@ package io.cyxcloud.perf.s3;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Takes a response's body, piece by piece. */
+/**
+ * Receives a response body in pieces.
+ */
 @FunctionalInterface
 interface BodySink {
-    /** The buffer is reused after the call; whether it was drained does not matter. */
+    /**
+ * Consumes a piece. The buffer is reused after the call and need not be drained.
+ */
     void accept(ByteBuffer part) throws IOException;
 }

@@ -13,17 +13,19 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * Workers that do numbered operations, one after the other, each over a session of its own, until
- * all are done or {@link #stop} is called. An operation counts when it ends while {@link
- * #measure}ing; errors always count.
+ * Workers that run numbered operations, each on its own session, until all are done or {@link #stop} is called. An operation is recorded only if it ends while {@link #measure} is on. Errors are always recorded.
  */
 final class Crew {
-    /** One operation; true when it was a GET. */
+    /**
+ * One operation, which returns true if it was a GET.
+ */
     interface Operation {
         boolean run(S3Session session, long number) throws IOException;
     }
 
-    /** After an error, so that a server that is down is not called a million times a second. */
+    /**
+ * The delay after an error, which keeps workers from spinning on a server that is down.
+ */
     private static final long ERROR_PAUSE_NS = 50_000_000;
 
     private static final long IDLE = Long.MIN_VALUE;
@@ -57,12 +59,16 @@ final class Crew {
         measuring = on;
     }
 
-    /** Starts no more operations. */
+    /**
+ * Stops starting new operations.
+ */
     void stop() {
         stopped = true;
     }
 
-    /** Waits until all workers ended, at most so long; false when some have not. */
+    /**
+ * Waits for all workers to exit, and returns false on timeout.
+ */
     boolean await(long timeoutMs) throws InterruptedException {
         return ended.await(timeoutMs, TimeUnit.MILLISECONDS);
     }
@@ -72,13 +78,17 @@ final class Crew {
         workers.forEach(worker -> worker.cancelOlderThan(limitNs));
     }
 
-    /** Ends everything in progress. */
+    /**
+ * Stops the workers and fails their in-flight requests.
+ */
     void abort() {
         stopped = true;
         workers.forEach(Worker::abort);
     }
 
-    /** Operations begun so far. */
+    /**
+ * Returns the number of operations started so far.
+ */
     long begun() {
         return Math.min(next.get(), operationCountMax);
     }
@@ -91,7 +101,9 @@ final class Crew {
         return failed.sum();
     }
 
-    /** All workers' counts; call after they have ended. */
+    /**
+ * Returns the combined counts of all workers. Call it after they have exited.
+ */
     Tally tally() {
         Tally sum = new Tally();
         workers.forEach(worker -> sum.add(worker.tally));
@@ -126,7 +138,7 @@ final class Crew {
                     number = next.getAndIncrement();
                 }
             } catch (IOException closeFailed) {
-                // nothing was pending on the connection
+                // No request was pending on the connection.
             } finally {
                 ended.countDown();
             }
@@ -174,7 +186,7 @@ final class Crew {
                     session.cancelRequest();
                 }
             } catch (IOException alreadyBroken) {
-                // the worker sees its request fail
+                // The worker sees its request fail.
             }
         }
     }

@@ -25,12 +25,9 @@ import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One HTTP/1.1 connection with one request at a time, made to cost little: a blocking channel on a
- * platform thread reads and writes direct buffers with one system call and no copy, and no poller
- * thread shares the cores with the server that is measured.
- *
- * <p>One thread uses it; any thread may {@link #close} it, which fails the call in progress. It has
- * no timeouts: whoever owns it closes it when a request takes too long.
+ * A low-overhead HTTP/1.1 connection with one request at a time. A blocking channel on a platform thread reads and writes direct buffers without copying, and no poller thread competes for cores with the server under test.
+ * 
+ * <p>One thread uses the connection. Any thread may {@link #close} it, which fails the call in progress. Requests have no timeout; the owner closes the connection when one takes too long.
  */
 final class HttpConnection implements Closeable {
     private static final int RECEIVE_BUFFER_BYTES = 256 << 10;
@@ -41,7 +38,9 @@ final class HttpConnection implements Closeable {
     private final ReadableByteChannel input;
     private final WritableByteChannel output;
 
-    /** Received and not used yet: between position and limit. */
+    /**
+ * Unconsumed input lies between position and limit.
+ */
     private final ByteBuffer received = ByteBuffer.allocateDirect(RECEIVE_BUFFER_BYTES).limit(0);
 
     private boolean reusable = true;
@@ -95,18 +94,19 @@ final class HttpConnection implements Closeable {
         }
     }
 
-    /** False once the server or an error ended it. */
+    /**
+ * Returns false once the server or an error has ended the connection.
+ */
     boolean isReusable() {
         return reusable;
     }
 
     /**
-     * Sends a request and reads the whole response.
-     *
-     * @param head request line and headers, ended by the empty line
-     * @param body parts of the body, sent in order
-     * @param sink takes the response's body
-     */
+ * Sends a request and reads the entire response.
+ * @param head the request line and headers, ending with the empty line
+ * @param body the parts of the body, in order
+ * @param sink receives the response body
+ */
     HttpResponse exchange(String head, ByteBuffer[] body, BodySink sink) throws IOException {
         reusable = false;
         IOException sendFailure = send(head, body);
@@ -123,7 +123,9 @@ final class HttpConnection implements Closeable {
         return response;
     }
 
-    /** A server may refuse and close before it has read the body: its answer says more. */
+    /**
+ * Sends the request and returns any write failure instead of throwing it. A server may reject a request and close before reading the body, and its response is then more informative.
+ */
     private @Nullable IOException send(String head, ByteBuffer[] body) {
         ByteBuffer[] parts = new ByteBuffer[body.length + 1];
         parts[0] = ByteBuffer.wrap(head.getBytes(ISO_8859_1));
@@ -239,7 +241,7 @@ final class HttpConnection implements Closeable {
                 return line.toString();
             }
             if (line.length() >= HEADER_BYTES_MAX) {
-                throw new IOException("too long a response line");
+                throw new IOException("response line is too long");
             }
             if (next != '\r') {
                 line.append(next);
@@ -249,7 +251,7 @@ final class HttpConnection implements Closeable {
 
     private void require() throws IOException {
         if (!received.hasRemaining() && !fill()) {
-            throw new EOFException("the server closed the connection in the middle");
+            throw new EOFException("the server closed the connection before the response was complete");
         }
     }
 

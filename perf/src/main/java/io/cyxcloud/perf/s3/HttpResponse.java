@@ -4,10 +4,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Status and headers of a response.
- *
- * @param status HTTP status
- * @param headers by lower-case name; of a repeated one the last
+ * The status and headers of a response.
+ * @param status the HTTP status code
+ * @param headers keyed by lower-case name; the last value of a repeated header wins
  */
 record HttpResponse(int status, Map<String, String> headers) {
     boolean isSuccess() {

@@ -1,13 +1,17 @@
 package io.cyxcloud.perf.s3;
 
-/** Which operations a benchmark does. */
+/**
+ * The operations that an S3 benchmark runs.
+ */
 public enum Mix {
     PUT,
     GET,
     /** Seven GETs to three PUTs, evenly interleaved. */
     MIXED;
 
-    /** Whether the n-th operation reads. */
+    /**
+ * Returns whether the operation with this number is a GET.
+ */
     boolean isGet(long operation) {
         return switch (this) {
             case PUT -> false;

@@ -8,15 +8,17 @@ import java.util.SplittableRandom;
 import java.util.zip.CRC32C;
 
 /**
- * The bodies of all objects: random bytes shared by all of them, so that a body costs no time to
- * make, behind a prefix of their own, so that no two objects are equal and a swapped one is found.
- * Immutable and thread-safe; the memory is direct, outside the heap.
+ * Generates object bodies. All share one buffer of random bytes, so a body is free to create. A unique prefix makes each object distinct and exposes swapped ones. Immutable and thread-safe; the buffer is off-heap.
  */
 public final class Payload {
-    /** Long enough that two objects, or two runs, never share it. */
+    /**
+ * Long enough that no two objects or runs share a prefix.
+ */
     static final int PREFIX_BYTES = 32;
 
-    /** Bodies are kept in one buffer; more than this belongs into a multipart benchmark. */
+    /**
+ * Bodies are held in one buffer. Larger objects need a multipart benchmark.
+ */
     public static final long SIZE_BYTES_MAX = 512 << 20;
 
     private final ByteBuffer shared;
@@ -39,7 +41,9 @@ public final class Payload {
         return shared.limit();
     }
 
-    /** The first bytes of an object, at most {@link #PREFIX_BYTES}: less when the object is. */
+    /**
+ * Returns an object's unique prefix: {@link #PREFIX_BYTES} bytes, or fewer for a smaller object.
+ */
     public ByteBuffer prefixOf(long objectIndex) {
         SplittableRandom random = new SplittableRandom(seed ^ (objectIndex * 0x9E3779B97F4A7C15L));
         byte[] prefix = new byte[PREFIX_BYTES];
@@ -47,12 +51,16 @@ public final class Payload {
         return ByteBuffer.wrap(prefix, 0, Math.min(PREFIX_BYTES, sizeBytes()));
     }
 
-    /** What follows the prefix: a view with its own position. */
+    /**
+ * Returns an independent view of the bytes after the prefix.
+ */
     public ByteBuffer rest() {
         return shared.duplicate().position(Math.min(PREFIX_BYTES, sizeBytes()));
     }
 
-    /** CRC32C of the whole body. */
+    /**
+ * Returns the CRC32C of the entire body.
+ */
     public int crc32c(long objectIndex) {
         CRC32C crc = new CRC32C();
         crc.update(prefixOf(objectIndex));
@@ -60,7 +68,9 @@ public final class Payload {
         return (int) crc.getValue();
     }
 
-    /** Hex SHA-256 of the whole body. */
+    /**
+ * Returns the SHA-256 of the entire body, in hex.
+ */
     public String sha256(long objectIndex) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
@@ -68,7 +78,7 @@ public final class Payload {
             digest.update(rest());
             return HexFormat.of().formatHex(digest.digest());
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is unavailable", e);
         }
     }
 }

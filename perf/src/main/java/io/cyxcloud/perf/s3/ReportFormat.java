@@ -10,7 +10,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
 
-/** A report as text for people and as one line of JSON for scripts. */
+/**
+ * Formats a benchmark report as text or as one line of JSON.
+ */
 final class ReportFormat {
     private static final double NS_PER_MS = 1e6;
 
@@ -75,7 +77,7 @@ final class ReportFormat {
         try {
             return new ObjectMapper().writeValueAsString(json);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("maps of numbers and strings are always JSON", e);
+            throw new IllegalStateException("cannot serialize the report as JSON", e);
         }
     }
 
@@ -106,7 +108,9 @@ final class ReportFormat {
         return fields;
     }
 
-    /** No fields when it is not known. */
+    /**
+ * Returns an empty map if the CPU time is unknown.
+ */
     private static Map<String, Object> cpuFields(BenchReport report, OptionalDouble cpuSeconds) {
         Map<String, Object> fields = new LinkedHashMap<>();
         cpuSeconds.ifPresent(seconds -> fields.put("seconds", seconds));

@@ -16,9 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * One run: makes the bucket and the objects to read, loads the server for the warm-up and the
- * measured time, and removes what it made. Every phase has a limit in time, so it ends by itself
- * whatever the server does. {@link #run} is called once; {@link #stop} from any thread.
+ * One S3 benchmark run. It creates the bucket and the objects to read, runs the warm-up and the measurement, and deletes everything that it created. Every phase has a timeout, so the run ends even if the server hangs. Call {@link #run} once; {@link #stop} may be called from any thread.
  */
 final class S3Bench {
     private static final long TICK_MS = 1_000;
@@ -29,10 +27,14 @@ final class S3Bench {
     private static final int DELETE_BATCH_COUNT = 1_000;
     private static final int DELETE_CONCURRENCY = 4;
 
-    /** Bodies that PUT writes differ from those that GET finds. */
+    /**
+ * An index offset that makes PUT bodies differ from the objects that GETs read.
+ */
     private static final long PUT_INDEX_BASE = 1L << 40;
 
-    /** Keys are reused after so many, which bounds the clean-up. */
+    /**
+ * Keys are reused after this many PUTs, which bounds the cleanup.
+ */
     private static final long PUT_KEY_COUNT_MAX = 10_000_000;
 
     private final BenchPlan plan;
@@ -44,8 +46,9 @@ final class S3Bench {
     private final CountDownLatch stopAsked = new CountDownLatch(1);
 
     /**
-     * @param progress takes one line each second
-     */
+ * Creates a run.
+ * @param progress receives one line per second
+ */
     S3Bench(
             BenchPlan plan,
             Credentials credentials,
@@ -61,16 +64,17 @@ final class S3Bench {
         this.payload = new Payload(plan.sizeBytes(), plan.seed());
     }
 
-    /** Ends the run early; {@link #run} then returns what it has. */
+    /**
+ * Ends the run early. {@link #run} then returns the results so far.
+ */
     void stop() {
         stopAsked.countDown();
     }
 
     /**
-     * Runs all phases.
-     *
-     * @throws IOException when the bucket or the objects to read cannot be made
-     */
+ * Runs all phases.
+ * @throws IOException if the bucket or the objects to read cannot be created
+ */
     BenchReport run() throws IOException, InterruptedException {
         boolean bucketIsOurs;
         try (S3Session session = session()) {
@@ -134,7 +138,9 @@ final class S3Bench {
                 complete);
     }
 
-    /** Lets the crew work for so long, with a progress line a second. */
+    /**
+ * Lets the workers run for the given time, and reports progress every second.
+ */
     private void tick(Crew crew, String phase, int seconds) throws InterruptedException {
         long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         long before = crew.doneCount();
@@ -166,7 +172,9 @@ final class S3Bench {
                         crew.failedCount()));
     }
 
-    /** Lets requests in progress end, within limits, so that all sessions are closed after it. */
+    /**
+ * Waits a bounded time for in-flight requests, then aborts them so that all sessions close.
+ */
     private static void finish(Crew crew) throws InterruptedException {
         crew.stop();
         if (!crew.await(DRAIN_MS_MAX)) {

@@ -2,7 +2,9 @@ package io.cyxcloud.perf.s3;
 
 import java.io.IOException;
 
-/** A request that did not do what it should; the kind is what errors are counted by. */
+/**
+ * A failed S3 request. Errors are counted by {@code kind}.
+ */
 final class S3Failure extends IOException {
     private static final long serialVersionUID = 1;
     private final String kind;

@@ -18,9 +18,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The S3 requests of a benchmark, path style, over one connection that is opened when needed. One
- * thread uses it; any thread may {@link #abort}. Keys are of the benchmark's own making and need no
- * percent-encoding.
+ * Sends a benchmark's path-style S3 requests over one lazily opened connection. One thread uses the session; any thread may {@link #abort} it. The benchmark generates its own keys, so they need no percent-encoding.
  */
 final class S3Session implements Closeable {
     private static final int ANSWER_BYTES_MAX = 1 << 20;
@@ -41,7 +39,9 @@ final class S3Session implements Closeable {
         this.clock = clock;
     }
 
-    /** Makes the bucket; false when it is there already. */
+    /**
+ * Creates the bucket, and returns false if it already exists.
+ */
     boolean createBucket() throws IOException {
         try {
             request(
@@ -80,16 +80,20 @@ final class S3Session implements Closeable {
         request("PUT", bucketPath + "/" + key, "", new TreeMap<>(), body, payloadHash);
     }
 
-    /** Reads an object into the check. */
+    /**
+ * Reads an object and verifies it with the check.
+ */
     void get(String key, BodyCheck check) throws IOException {
         String path = bucketPath + "/" + key;
         exchange("GET", path, "", new TreeMap<>(), NO_BODY, RequestSigner.UNSIGNED_PAYLOAD, check);
         if (!check.passes()) {
-            throw new S3Failure("wrong bytes", key + " is not what was stored");
+            throw new S3Failure("wrong bytes", key + " differs from the stored object");
         }
     }
 
-    /** Deletes up to 1,000 objects by one request; ones that are absent count as deleted. */
+    /**
+ * Deletes up to 1,000 objects in one request. Missing objects count as deleted.
+ */
     void delete(List<String> keys) throws IOException {
         StringBuilder xml = new StringBuilder("<Delete><Quiet>true</Quiet>");
         keys.forEach(key -> xml.append("<Object><Key>").append(key).append("</Key></Object>"));
@@ -107,7 +111,7 @@ final class S3Session implements Closeable {
                         new ByteBuffer[] {ByteBuffer.wrap(body)},
                         hash);
         if (answer.contains("<Error>")) {
-            throw new S3Failure("delete refused", answer);
+            throw new S3Failure("delete rejected", answer);
         }
     }
 
@@ -134,7 +138,7 @@ final class S3Session implements Closeable {
             BodySink sink)
             throws IOException {
         String head = headOf(method, path, query, headers, sizeOf(body), payloadHash);
-        // The first bytes are kept because they name the error when it is one.
+        // Keep the first bytes, which contain the error code if the request failed.
         StringBuilder start = new StringBuilder();
         HttpResponse response =
                 connected()
@@ -220,7 +224,9 @@ final class S3Session implements Closeable {
         reset();
     }
 
-    /** The S3 error code in the XML of an error, or an empty string. */
+    /**
+ * Returns the S3 error code in an XML error response, or an empty string.
+ */
     static String codeIn(CharSequence answer) {
         String text = answer.toString();
         int start = text.indexOf("<Code>");
@@ -230,7 +236,7 @@ final class S3Session implements Closeable {
 
     private static void append(StringBuilder text, ByteBuffer part) throws IOException {
         if (text.length() + part.remaining() > ANSWER_BYTES_MAX) {
-            throw new IOException("the answer is larger than " + ANSWER_BYTES_MAX + " bytes");
+            throw new IOException("the response is larger than " + ANSWER_BYTES_MAX + " bytes");
         }
         text.append(UTF_8.decode(part.slice()));
     }
@@ -256,7 +262,7 @@ final class S3Session implements Closeable {
             return Base64.getEncoder()
                     .encodeToString(MessageDigest.getInstance("MD5").digest(content));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has MD5", e);
+            throw new IllegalStateException("MD5 is unavailable", e);
         }
     }
 }

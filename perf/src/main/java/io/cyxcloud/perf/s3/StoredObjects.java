@@ -12,8 +12,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Objects of one size in a bucket of their own, for benchmarks of something else. Thread-safe: as
- * many connections as there are calls at once.
+ * Stores and reads equal-sized objects in a dedicated bucket, as background data for other benchmarks. Thread-safe; it opens one connection per concurrent call.
  */
 public final class StoredObjects implements Closeable {
     private static final String BUCKET = "bench";
@@ -32,7 +31,9 @@ public final class StoredObjects implements Closeable {
         this.payload = new Payload(sizeBytes, 1);
     }
 
-    /** Makes the bucket and so many objects, once. */
+    /**
+ * Creates the bucket and the objects. Call it once.
+ */
     public void store(long objectCount) throws IOException, InterruptedException {
         try (S3Session session = session()) {
             var _ = session.createBucket();
@@ -46,7 +47,9 @@ public final class StoredObjects implements Closeable {
         count = objectCount;
     }
 
-    /** Reads one of them; any number will do. */
+    /**
+ * Reads one object. The number is taken modulo the object count.
+ */
     public void get(long number) {
         S3Session known = idle.poll();
         S3Session session = known == null ? session() : known;
@@ -80,7 +83,7 @@ public final class StoredObjects implements Closeable {
         try {
             session.close();
         } catch (IOException e) {
-            // nothing is pending on it
+            // No request is pending on the connection.
         }
     }
 

@@ -4,9 +4,13 @@ import io.cyxcloud.perf.measure.LatencyHistogram;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What one worker counted. Its worker alone writes it; read after that has ended. */
+/**
+ * One worker's latencies and error counts. Only that worker writes them; read them after it has exited.
+ */
 final class Tally {
-    /** Kinds are few by nature; a server that makes up codes must not fill the memory. */
+    /**
+ * Bounds memory if a server returns arbitrary error codes.
+ */
     private static final int ERROR_KINDS_MAX = 32;
 
     private final LatencyHistogram puts = new LatencyHistogram();

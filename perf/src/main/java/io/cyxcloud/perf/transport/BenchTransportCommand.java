@@ -20,14 +20,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code cyxcloud bench transport}: shards over loopback, beside plain Netty, in one run. */
+/**
+ * Implements {@code cyxcloud bench transport}, which compares the shard protocol with plain Netty over loopback.
+ */
 @Command(
         name = "transport",
         mixinStandardHelpOptions = true,
-        description = "Measure the shard protocol on loopback beside plain Netty with TLS.")
+        description = "Measure the shard protocol over loopback against plain Netty with TLS.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class BenchTransportCommand implements Callable<Integer> {
-    /** What can be measured. */
     enum Load {
         PLAIN,
         TCP_PUT,
@@ -42,35 +43,35 @@ public final class BenchTransportCommand implements Callable<Integer> {
             names = "--size",
             defaultValue = "410KiB",
             paramLabel = "SIZE",
-            description = "payload of a request, default ${DEFAULT-VALUE}")
+            description = "Payload size of a request. Default: ${DEFAULT-VALUE}.")
     String size;
 
     @Option(
             names = "--concurrency",
             defaultValue = "8",
             paramLabel = "N",
-            description = "requests in flight, default ${DEFAULT-VALUE}")
+            description = "Requests in flight. Default: ${DEFAULT-VALUE}.")
     int concurrency;
 
     @Option(
             names = "--seconds",
             defaultValue = "3",
             paramLabel = "S",
-            description = "measured time of each line, default ${DEFAULT-VALUE}")
+            description = "Duration of each measurement. Default: ${DEFAULT-VALUE}.")
     int seconds;
 
     @Option(
             names = "--warmup-seconds",
             defaultValue = "3",
             paramLabel = "S",
-            description = "time before it, default ${DEFAULT-VALUE}")
+            description = "Duration of the warm-up before each measurement. Default: ${DEFAULT-VALUE}.")
     int warmupSeconds;
 
     @Option(
             names = "--datagram",
             defaultValue = "16000",
             paramLabel = "BYTES",
-            description = "QUIC's datagrams, 1200 to 16000; default ${DEFAULT-VALUE}")
+            description = "QUIC datagram size, from 1200 to 16000. Default: ${DEFAULT-VALUE}.")
     int datagramBytes;
 
     @Option(
@@ -78,7 +79,7 @@ public final class BenchTransportCommand implements Callable<Integer> {
             split = ",",
             defaultValue = "PLAIN,TCP_PUT,TCP_GET,QUIC_PUT,QUIC_GET",
             paramLabel = "LOAD",
-            description = "some of ${COMPLETION-CANDIDATES}; default all")
+            description = "Loads to measure: ${COMPLETION-CANDIDATES}. Default: all.")
     List<Load> loads;
 
     @Override

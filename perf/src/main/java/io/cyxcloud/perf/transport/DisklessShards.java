@@ -13,7 +13,9 @@ import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Drops what is put and always reads the same, so that only the transport is measured. */
+/**
+ * Discards writes and returns fixed content for reads, so that only the transport is measured.
+ */
 final class DisklessShards implements ShardHandler {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
     private final ByteBuf content;

@@ -20,8 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * The yardstick: Netty with TLS and nothing else. A request is the payload, the answer a byte when
- * all of it is there; the server looks at none of it.
+ * The baseline: Netty with TLS and no protocol. A request is the bare payload. The server responds with one byte once it has received all of it, without inspecting it.
  */
 final class PlainTlsLoad implements TransportLoad {
     private final NetThreads serverThreads = new NetThreads(1, "plain-server");

@@ -23,7 +23,9 @@ import java.net.ServerSocket;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
-/** Shard puts or gets through the real client and server, to a node without a disk. */
+/**
+ * Sends shard puts or gets through the real client and server to a diskless node.
+ */
 final class ShardLoad implements TransportLoad {
     static final NodeId NODE = new NodeId("bench");
     private static final ShardId SHARD =

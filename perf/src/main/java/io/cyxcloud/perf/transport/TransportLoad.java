@@ -2,11 +2,15 @@ package io.cyxcloud.perf.transport;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Client and server of one transport in this process, joined by a socket. */
+/**
+ * A client and a server of one transport in this process, connected by a socket.
+ */
 interface TransportLoad extends AutoCloseable {
     String name();
 
-    /** Sends one request; completes with its answer. Any thread. */
+    /**
+ * Sends one request. The future completes when the response arrives. Thread-safe.
+ */
     CompletableFuture<?> request();
 
     @Override

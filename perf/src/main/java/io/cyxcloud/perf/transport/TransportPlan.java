@@ -1,12 +1,11 @@
 package io.cyxcloud.perf.transport;
 
 /**
- * What one run sends.
- *
- * @param sizeBytes payload of a request
- * @param concurrency requests in flight
- * @param seconds measured time
- * @param warmupSeconds time before it, not measured
+ * The parameters of a transport benchmark run.
+ * @param sizeBytes the payload size of a request
+ * @param concurrency the number of requests in flight
+ * @param seconds the measured duration
+ * @param warmupSeconds the duration of the unmeasured warm-up
  */
 record TransportPlan(int sizeBytes, int concurrency, int seconds, int warmupSeconds) {
     private static final int SIZE_BYTES_MAX = 32 << 20;

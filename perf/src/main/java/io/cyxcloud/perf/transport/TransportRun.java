@@ -7,18 +7,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Keeps a number of requests in flight for a time and counts what the process spends. */
+/**
+ * Keeps a fixed number of requests in flight and measures throughput, latency and process CPU time.
+ */
 final class TransportRun {
     private static final double GIBIBYTE = 1 << 30;
     private static final int DRAIN_SECONDS_MAX = 30;
 
     /**
-     * One line of the report.
-     *
-     * @param megabytesPerSecond payload, 10^6 bytes
-     * @param cpuSecondsPerGibibyte of this process: client, server, JIT and collector
-     * @param medianMicros latency of a request; {@code highMicros} its 99th percentile
-     */
+ * One line of the report.
+ * @param megabytesPerSecond payload throughput, in 10^6 bytes per second
+ * @param cpuSecondsPerGibibyte process CPU time, including client, server, JIT and garbage collector
+ * @param medianMicros the median request latency
+ * @param highMicros the 99th percentile of the request latency
+ */
     record Result(
             String name,
             double megabytesPerSecond,

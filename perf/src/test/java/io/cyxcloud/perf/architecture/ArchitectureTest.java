@@ -19,7 +19,9 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** The arrows between modules and the borders inside them, over all production classes. */
+/**
+ * Checks module dependencies and package boundaries across all production classes.
+ */
 class ArchitectureTest {
     private static final String ALL = "io.cyxcloud..";
     private static final String EVENTS = "io.cyxcloud.events..";

@@ -10,7 +10,9 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import java.util.List;
 import java.util.Set;
 
-/** What a pure package must not touch: anything whose answer is not a function of its arguments. */
+/**
+ * Defines the types and calls that a pure package must not use: anything whose result is not a function of its arguments.
+ */
 final class Impurity {
     private static final List<String> PACKAGES =
             List.of(
@@ -35,12 +37,14 @@ final class Impurity {
                     "java.util.Timer",
                     "java.lang.ProcessBuilder");
 
-    /** A path is a name; only java.nio.file.Files and its like do anything with it. */
+    /**
+ * Exceptions within the banned packages. A Path, for example, is only a name and performs no I/O.
+ */
     private static final Set<String> HARMLESS =
             Set.of(
                     "java.nio.file.Path",
                     "java.io.Serializable",
-                    "java.io.ByteArrayInputStream", // an array in another shape
+                    "java.io.ByteArrayInputStream", // Only wraps an array.
                     "java.io.IOException",
                     "java.io.UncheckedIOException",
                     "java.io.EOFException");

@@ -15,12 +15,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * An architecture rule with the packages it is about, each of which must have a class: a rule that
- * covers nothing fails.
- *
- * @param name what it holds
- * @param mustExist package patterns that each have a class
- * @param rule the check
+ * An architecture rule and the packages that it covers. The rule fails if one of them contains no class.
+ * @param name a description of the rule
+ * @param mustExist package patterns that must each match a class
+ * @param rule the ArchUnit check
  */
 record Rule(String name, List<String> mustExist, ArchRule rule) {
     private static final String OURS = "io.cyxcloud..";
@@ -34,7 +32,9 @@ record Rule(String name, List<String> mustExist, ArchRule rule) {
         rule.check(classes);
     }
 
-    /** Classes in a package depend on their own and the allowed ones among ours. */
+    /**
+ * Allows a package to depend only on itself and on the listed project packages.
+ */
     static Rule arrows(String from, String ours, List<String> allowed) {
         List<String> targets = new ArrayList<>(allowed);
         targets.add(from);
@@ -55,7 +55,9 @@ record Rule(String name, List<String> mustExist, ArchRule rule) {
         return arrows(from, OURS, allowed);
     }
 
-    /** No clock, randomness, I/O, logger or framework. */
+    /**
+ * Forbids clocks, randomness, I/O, logging and frameworks.
+ */
     static Rule pure(String pattern) {
         return new Rule(
                 pattern + " is pure",
@@ -66,7 +68,9 @@ record Rule(String name, List<String> mustExist, ArchRule rule) {
                         .should(Impurity.touch()));
     }
 
-    /** Types of some packages stay in the packages that are made for them. */
+    /**
+ * Restricts the use of {@code types} to the {@code users} packages.
+ */
     static Rule confined(String from, List<String> types, List<String> users) {
         return new Rule(
                 types + " only in " + users,
@@ -83,7 +87,9 @@ record Rule(String name, List<String> mustExist, ArchRule rule) {
                         .resideInAnyPackage(types.toArray(String[]::new)));
     }
 
-    /** Names say what a thing is. */
+    /**
+ * Forbids generic package and class names.
+ */
     static Rule named(String from) {
         Set<String> forbidden = Set.of("util", "utils", "common", "impl", "service", "dto");
         DescribedPredicate<JavaClass> badPackage =
@@ -94,12 +100,12 @@ record Rule(String name, List<String> mustExist, ArchRule rule) {
                                         .anyMatch(forbidden::contains));
         DescribedPredicate<JavaClass> badName =
                 DescribedPredicate.describe(
-                        "a name that says nothing",
+                        "a generic class name",
                         type ->
                                 type.getSimpleName()
                                         .matches("Abstract.*|.*(Manager|Helper|Utils?|Impl)"));
         return new Rule(
-                "telling names in " + from,
+                "descriptive names in " + from,
                 List.of(from),
                 ArchRuleDefinition.noClasses()
                         .that()
@@ -107,7 +113,9 @@ record Rule(String name, List<String> mustExist, ArchRule rule) {
                         .should(ArchCondition.from(badPackage.or(badName))));
     }
 
-    /** Every package with a class has a package-info with @NullMarked. */
+    /**
+ * Requires a package-info with {@code @NullMarked} in every package that has a class.
+ */
     static Rule nullMarked(String from, String generated) {
         DescribedPredicate<JavaClass> marked =
                 DescribedPredicate.describe(

@@ -10,7 +10,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The rules bite: each kind finds the class that was made to break it, and passes the others. */
+/**
+ * Checks that each kind of rule flags the fixture written to violate it and passes the others.
+ */
 class RuleTest {
     private static final String FIXTURE = "io.cyxcloud.perf.architecture.fixture";
     private static final String ALL = FIXTURE + "..";

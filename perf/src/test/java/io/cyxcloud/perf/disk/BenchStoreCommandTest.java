@@ -24,7 +24,7 @@ final class BenchStoreCommandTest {
         line.setErr(new PrintWriter(out));
         String[] all = new String[arguments.length + 2];
         System.arraycopy(arguments, 0, all, 2, arguments.length);
-        all[0] = "--folder";
+        all[0] = "--directory";
         all[1] = temp.resolve("bench").toString();
         return line.execute(all);
     }
@@ -66,14 +66,12 @@ final class BenchStoreCommandTest {
         temp.resolve("bench").toFile().mkdir();
 
         assertThat(run()).isEqualTo(2);
-        assertThat(out.toString()).contains("exists already");
+        assertThat(out.toString()).contains("already exists");
     }
 
     /**
-     * What the design asks of 410 KiB shards: at least 80 % of a plain writer, at most 1.05 bytes
-     * written a byte. The stores take turns; the best round counts, and half of the share is left
-     * for a machine that does other things meanwhile. The exact share is for `bench store` alone.
-     */
+ * The design target for 410 KiB shards is at least 80% of the sequential writer's throughput and a write amplification of at most 1.05. The stores alternate and the best round counts. The test requires only half of the throughput target, to tolerate a busy machine; {@code bench store} measures the exact ratio.
+ */
     @Test
     void keepsUpWithAPlainWriterAndWritesLittleMore() throws Exception {
         ShardSource source = new ShardSource(410 << 10);
@@ -96,7 +94,9 @@ final class BenchStoreCommandTest {
         return StoreRun.of(kind, place, source, 8, 0.6, Set.of(StoreRun.Operation.PUT)).getFirst();
     }
 
-    /** 2 s on a machine at rest, for whatever is stored; here with room for one that is not. */
+    /**
+ * The target is 2 s on an idle machine for any data size. This test allows for a busy machine.
+ */
     @Test
     void aKilledProcessLosesNothing() {
         assertThat(run("--recovery", "96MiB")).as(out.toString()).isZero();
@@ -104,7 +104,7 @@ final class BenchStoreCommandTest {
         assertThat(out.toString()).contains("serves again after", ", 0 shards missing");
         Matcher seconds = Pattern.compile("serves again after ([0-9.]+) s").matcher(out.toString());
         assertThat(seconds.find()).isTrue();
-        // Of 2 s; what is read again is bounded by what was written last, not by what is stored.
+        // Recovery rereads only the most recent writes, so its time does not grow with the stored data.
         assertThat(Double.parseDouble(seconds.group(1))).isLessThan(10);
     }
 }

@@ -10,7 +10,9 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
-/** JMH finds the benchmark, and each of its operations works; no figure is looked at. */
+/**
+ * Checks that JMH finds the benchmark and that each operation runs. It does not check the results.
+ */
 final class StoreBenchmarkTest {
     @TempDir Path folder;
 
@@ -23,7 +25,7 @@ final class StoreBenchmarkTest {
                                         .include(StoreBenchmark.class.getName())
                                         .param("store", "ENGINE")
                                         .param("shardBytes", "4096")
-                                        .param("folder", folder.toString())
+                                        .param("directory", folder.toString())
                                         .threads(2)
                                         .warmupIterations(0)
                                         .measurementIterations(1)

@@ -21,7 +21,7 @@ class BenchFoldCommandTest {
         assertThat(lines).hasSize(3).last().asString().contains(" median ");
         assertThat(lines.subList(0, 2))
                 .allSatisfy(text ->
-                        assertThat(text).containsPattern("round \\d: [\\d,]+ records a second"));
+                        assertThat(text).containsPattern("round \\d: [\\d,]+ records per second"));
     }
 
     @Test
@@ -29,7 +29,7 @@ class BenchFoldCommandTest {
         StringWriter out = new StringWriter();
         CommandLine line = new CommandLine(new BenchCommand());
         line.setOut(new PrintWriter(out, true));
-        // a round takes a tick of the clock at least
+        // A round counts as at least one clock tick, so a single record misses the target.
         assertThat(line.execute("fold", "--records", "1", "--rounds", "1", "--check")).isOne();
         assertThat(out.toString()).contains("MISSED");
     }

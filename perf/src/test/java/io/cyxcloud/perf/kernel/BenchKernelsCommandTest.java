@@ -11,7 +11,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** From options to the table, measuring for a few milliseconds: what is shown, not how fast. */
+/**
+ * Tests the command's output, not its speed, with measurements of a few milliseconds.
+ */
 class BenchKernelsCommandTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
@@ -55,7 +57,7 @@ class BenchKernelsCommandTest {
     void aFilterKeepsTheBaselines() {
         assertThat(run("--filter=RS(10,4) verify 16 KiB")).isZero();
         assertThat(out.toString().lines().toList())
-                .hasSizeBetween(4, 5) // with ISA-L or without
+                .hasSizeBetween(4, 5) // One line more if ISA-L is installed.
                 .anySatisfy(line -> assertThat(line).contains("GB/s", "best", "x base"))
                 .anySatisfy(line -> assertThat(line).contains("verify", "16 KiB", "(used)"))
                 .anySatisfy(line -> assertThat(line).contains("table loop", "1.00"));
@@ -63,9 +65,9 @@ class BenchKernelsCommandTest {
 
     @Test
     void listsNamesAndRefusesOthers() {
-        assertThat(run("--list", "--filter=seal")).isZero();
+        assertThat(run("--list", "--filter=encrypt")).isZero();
         assertThat(out.toString())
-                .isEqualTo("aes-256-gcm-seal/64-kib/jdk" + System.lineSeparator());
+                .isEqualTo("aes-256-gcm-encrypt/64-kib/jdk" + System.lineSeparator());
         assertThat(run("--filter=no such")).isEqualTo(2);
         assertThat(err.toString()).contains("'no such'", "--list");
     }

@@ -8,7 +8,9 @@ import java.lang.foreign.MemorySegment;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The baseline computes what our kernels compute. */
+/**
+ * Checks that the baseline produces the same bytes as the production kernels.
+ */
 class CodingTaskTest {
     private static final int SHARD_BYTES = 300;
 

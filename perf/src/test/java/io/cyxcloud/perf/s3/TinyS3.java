@@ -17,7 +17,9 @@ import java.util.concurrent.Executors;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A few verbs of S3 over a map, for tests of the client; it can be told to misbehave. */
+/**
+ * A minimal in-memory S3 server for client tests, with switches to inject faults.
+ */
 final class TinyS3 implements AutoCloseable {
     private static final Pattern KEY = Pattern.compile("<Key>([^<]*)</Key>");
 

@@ -16,14 +16,15 @@ import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 
 /**
- * Asks until there is an answer of the wanted kind or the deadline is over. Questions have no
- * effect, so that asking again is always safe. Thread-safe.
+ * Retries a query with exponential backoff until it gets a response of the expected type or the deadline expires. Queries have no side effects, so retries are always safe. Thread-safe.
  */
 final class Asker implements AutoCloseable {
     private static final Duration PAUSE_FIRST = Duration.ofMillis(5);
     private static final Duration PAUSE_MAX = Duration.ofMillis(200);
 
-    /** How long after its deadline a call may say why it failed. */
+    /**
+ * The extra time after its deadline in which a call may report why it failed.
+ */
     private static final Duration LATE_MAX = Duration.ofMillis(500);
 
     private final MetadataRoute route;
@@ -50,12 +51,11 @@ final class Asker implements AutoCloseable {
                 throw new OutOfHistoryException(past.fromMs());
             }
             if (!(answer instanceof NotOwnerAnswer || answer instanceof UnavailableAnswer)) {
-                throw new IllegalStateException(answer + " to " + query);
+                throw new IllegalStateException("unexpected response " + answer + " to " + query);
             }
             if (deadline.isOver()) {
                 throw new MetadataUnavailableException(
-                        "the metadata did not answer in time, but for: %s of %s %d"
-                                .formatted(answer, query.table(), query.partition()));
+                        "metadata did not respond in time; last response: %s from %s partition %d".formatted(answer, query.table(), query.partition()));
             }
             deadline.pause(pause);
             pause = pause.multipliedBy(2);
@@ -65,9 +65,11 @@ final class Asker implements AutoCloseable {
         }
     }
 
-    /** Runs all at once, and gives their results in order; each is to end by the deadline. */
+    /**
+ * Runs the calls concurrently and returns their results in order. Each call must end by the deadline.
+ */
     <T> List<T> all(List<Supplier<T>> calls, Deadline deadline) {
-        Deadline soonAfter = deadline.later(LATE_MAX); // what it failed of says more
+        Deadline soonAfter = deadline.later(LATE_MAX); // the call's own error is more informative than a timeout
         List<CompletableFuture<T>> futures = new ArrayList<>();
         calls.forEach(call -> futures.add(CompletableFuture.supplyAsync(call, parallel)));
         List<T> results = new ArrayList<>();

@@ -24,15 +24,9 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
- * Deletes a bucket that is empty in every partition, by sealing it (DESIGN 5.5).
- *
- * <p>Why no acknowledged object is lost. A partition says that it is empty and is sealed in one
- * step of its log. An object could only slip in if the seal went away while the deletion can still
- * finish. A seal goes away by an unseal of the same deletion, and that is sent only after the
- * deletion was cancelled in the bucket's log (here), or was found not to be the bucket's current
- * one after its seal was seen (by writers, {@link SealedWrites}): from then on it cannot finish.
- * Each deletion seals a partition once, and unseals only where that seal is known to be in the log,
- * so that a seal that arrives late can replace another deletion's, but not take it away.
+ * Deletes a bucket by fencing it in every partition, provided that all of them are empty (DESIGN 5.5).
+ * 
+ * <p>No acknowledged object is lost. A partition reports that it is empty and becomes fenced in a single step of its log. An object could only be written if the fence were lifted while the deletion can still finish. A fence is lifted only by a command for the same deletion. That command is sent only after the deletion was cancelled in the bucket's log (here), or after a writer saw the fence and then found that the deletion is no longer current ({@link SealedWrites}). In both cases the deletion can no longer finish. Each deletion fences a partition once and lifts only fences known to be in the log. A late fence can therefore replace another deletion's fence but never remove it.
  */
 final class BucketDeletion {
     private final Asker asker;
@@ -70,7 +64,7 @@ final class BucketDeletion {
                         new CancelBucketDeletion(newId(), name, deletion, clock.millis()),
                         deadline);
         if (cancelled instanceof BucketRejected superseded) {
-            return superseded; // the seals are the other deletion's business now
+            return superseded; // the other deletion now owns the fences
         }
         List<Supplier<ObjectReply>> unseals = new ArrayList<>();
         for (Partition partition : sealed) {
@@ -84,7 +78,7 @@ final class BucketDeletion {
         }
         asker.all(unseals, deadline);
         if (!allAnswered) {
-            throw new MetadataUnavailableException("a partition did not say if it is empty");
+            throw new MetadataUnavailableException("a partition did not report whether the bucket is empty");
         }
         return new BucketRejected(Rejection.BUCKET_NOT_EMPTY, name);
     }
@@ -105,7 +99,7 @@ final class BucketDeletion {
             return switch (reply) {
                 case PartitionSealed(boolean empty) -> new Partition(number, true, empty);
                 case ObjectWritten _, ObjectAccepted _, ObjectRejected _ ->
-                        throw new IllegalStateException(reply + " to a seal");
+                        throw new IllegalStateException("unexpected reply to a fence command: " + reply);
             };
         } catch (MetadataUnavailableException e) {
             return new Partition(number, false, false);

@@ -10,8 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Buckets by name, with a cache of those seen. A stale entry does no harm: a bucket that is gone is
- * sealed in every partition, and who finds a seal comes here for {@link #successor}. Thread-safe.
+ * Resolves buckets by name and caches the results. Stale entries are harmless: a deleted bucket is fenced in every partition, and a caller that hits the fence calls {@link #successor}. Thread-safe.
  */
 final class BucketDirectory {
     static final int BUCKETS_CACHED_MAX = 10_000;
@@ -30,7 +29,9 @@ final class BucketDirectory {
         this.followsNames = followsNames;
     }
 
-    /** One where this bucket is known, and succeeded by itself or none. */
+    /**
+ * Returns a directory that knows this bucket and never follows its name to another bucket.
+ */
     static BucketDirectory only(Asker asker, BucketRow bucket) {
         BucketDirectory directory = new BucketDirectory(asker, false);
         directory.remember(bucket);
@@ -55,17 +56,14 @@ final class BucketDirectory {
     }
 
     /**
-     * The bucket that has the name now under which this one was known: itself, another, none.
-     * Another owner's is none: whoever may use the one may not use the other.
-     *
-     * @throws MetadataUnavailableException if the bucket may have been evicted since the caller
-     *     resolved it; a retry resolves it again
-     */
+ * Returns the bucket that currently has this bucket's name, which may be the same bucket. Returns empty if there is none or if it has a different owner, because access to one does not imply access to the other.
+ * @throws MetadataUnavailableException if the bucket may have been evicted since the caller resolved it; a retry resolves it again
+ */
     Optional<BucketRow> successor(BucketId bucket, Deadline deadline) {
         BucketRow known = byId.get(bucket);
         if (known == null && byId.size() >= BUCKETS_CACHED_MAX) {
             throw new MetadataUnavailableException(
-                    "bucket " + bucket + " left the cache during the request; retry");
+                    "bucket " + bucket + " was evicted from the cache during the request; retry");
         }
         return known == null
                 ? Optional.empty()

@@ -36,39 +36,50 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a bucket what it was at a time of the log, by ordinary commands: what is gone or was
- * written over is committed again as a new version that refers to the bytes of the past one, what
- * was added is deleted. Each command has the condition that the key is still what was listed: who
- * writes meanwhile wins. What is done stays done, so that another run goes on where one ended, and
- * finds nothing to do after one that came to the end. Blocking; for one thread.
+ * Restores a bucket to its state at a given log time, using ordinary commands. Deleted and overwritten objects are committed again as new versions that reference the old data. Objects added since then are deleted.
+ * 
+ * <p>Each command is conditional on the key being unchanged since it was listed, so concurrent writers win. The restore is idempotent: another run continues an interrupted one and finds nothing to do after a complete one. Calls block. Not thread-safe.
  */
 public final class BucketRewind {
-    /** Commands on their way at once: a step for the listing, too. */
+    /**
+ * The maximum number of commands in flight, which is also the number of changes listed per batch.
+ */
     private static final int AT_ONCE_MAX = 64;
 
-    /** What became of a change. */
+    /**
+ * The result of undoing a change.
+ */
     public enum Outcome {
-        /** It would be made: nothing is in a dry run. */
+        /**
+ * The change would be undone, but this is a dry run.
+ */
         PLANNED,
         MADE,
-        /** The key was written meanwhile, and stays as it is. */
+        /**
+ * The key was modified concurrently and is left unchanged.
+ */
         OVERTAKEN,
-        /** It cannot be made. */
+        /**
+ * The change cannot be undone.
+ */
         IMPOSSIBLE
     }
 
     /**
-     * A change and what became of it.
-     *
-     * @param detail why, where it was not made; otherwise empty
-     */
+ * A change and the result of undoing it.
+ * @param detail the reason if it could not be undone; otherwise empty
+ */
     public record Step(Change change, Outcome outcome, String detail) {}
 
-    /** Takes what was done, in the order of keys. */
+    /**
+ * Receives the results in key order.
+ */
     public interface Progress {
         void step(Step step);
 
-        /** After some keys; called now and then. */
+        /**
+ * Called periodically with the number of keys scanned so far.
+ */
         void lookedAt(long keyCount);
     }
 
@@ -80,15 +91,14 @@ public final class BucketRewind {
     private final Supplier<UUID> ids;
 
     /**
-     * Prepares.
-     *
-     * @param bucket as it is now
-     * @param prefix only keys that begin so; empty for all
-     * @param timeMs of the log, Unix ms
-     * @param ids fresh random ids
-     * @throws OutOfHistoryException when the time lies before the history that is kept
-     * @throws IllegalArgumentException when there was no such bucket then
-     */
+ * Prepares a restore.
+ * @param bucket the current bucket row
+ * @param prefix restricts the restore to keys with this prefix; empty for all keys
+ * @param timeMs the log time to restore to, in Unix ms
+ * @param ids supplies new random ids
+ * @throws OutOfHistoryException if the time is before the history window
+ * @throws IllegalArgumentException if the bucket did not exist at that time
+ */
     public BucketRewind(
             Metadata metadata, BucketRow bucket, String prefix, long timeMs, Supplier<UUID> ids) {
         KeptHistory kept = metadata.history();
@@ -97,26 +107,24 @@ public final class BucketRewind {
         }
         if (timeMs < bucket.createdMs()) {
             throw new IllegalArgumentException(
-                    "the bucket " + bucket.name() + " was created later than that");
+                    "the bucket " + bucket.name() + " was created after the requested time");
         }
         this.metadata = metadata.only(bucket);
         this.bucket = bucket.bucket();
         this.prefix = prefix;
         this.timeMs = timeMs;
-        // what was current then was released later than then
+        // A version that was current at timeMs cannot have been released before timeMs.
         this.untilMs = timeMs + kept.horizonMs();
         this.ids = ids;
     }
 
     /**
-     * Finds out what has changed, and makes it undone.
-     *
-     * @param dryRun whether to change nothing
-     * @throws OutOfHistoryException when the time leaves the history meanwhile
-     * @throws MetadataUnavailableException when metadata does not answer
-     * @throws NoSuchBucketException when the bucket is deleted meanwhile, also when there is
-     *     another of its name
-     */
+ * Finds the changes since the restore time and undoes them.
+ * @param dryRun whether to only report the changes
+ * @throws OutOfHistoryException if the time leaves the history window during the run
+ * @throws MetadataUnavailableException if metadata does not respond
+ * @throws NoSuchBucketException if the bucket is deleted during the run, even if its name is reused
+ */
     public void run(boolean dryRun, Progress progress) {
         Changes changes =
                 new Changes(
@@ -156,7 +164,9 @@ public final class BucketRewind {
         }
     }
 
-    /** Null when the key is what it was after all. */
+    /**
+ * Undoes one change. Returns null if the key turns out to be unchanged.
+ */
     private @Nullable Step undo(Change change, boolean dryRun) {
         return switch (change) {
             case Change.Gone(ListedObject then) ->
@@ -175,14 +185,16 @@ public final class BucketRewind {
         };
     }
 
-    /** Only what the history itself, asked once more, says was not there. */
+    /**
+ * Deletes a key only if a direct history lookup confirms that it did not exist at the restore time.
+ */
     private Step delete(Change change, ListedObject now, boolean dryRun) {
         FoundVersion then = metadata.findAsOf(bucket, now.key(), timeMs);
         if (then.row() != null) {
-            return new Step(change, Outcome.IMPOSSIBLE, "it was there then, though not listed");
+            return new Step(change, Outcome.IMPOSSIBLE, "it existed at that time but was not listed");
         }
         if (then.erasedMs() > 0) {
-            return new Step(change, Outcome.IMPOSSIBLE, "what it may have been was erased since");
+            return new Step(change, Outcome.IMPOSSIBLE, "its earlier versions may have been erased");
         }
         if (!isAsListed(metadata.find(bucket, now.key(), null).row(), now)) {
             return overtaken(change);
@@ -199,7 +211,9 @@ public final class BucketRewind {
                                 metadata.logMs()));
     }
 
-    /** The same bytes may have been written again, or its tags changed: its time tells. */
+    /**
+ * Compares the timestamp as well as the ETag, because identical bytes may have been rewritten or the tags changed.
+ */
     private static boolean isAsListed(@Nullable ObjectRow is, ListedObject listed) {
         return is != null
                 && is.sinceMs() == listed.sinceMs()
@@ -207,7 +221,7 @@ public final class BucketRewind {
     }
 
     private static Step overtaken(Change change) {
-        return new Step(change, Outcome.OVERTAKEN, "it was written meanwhile");
+        return new Step(change, Outcome.OVERTAKEN, "it was modified concurrently");
     }
 
     private @Nullable ObjectRow past(String key) {
@@ -217,7 +231,7 @@ public final class BucketRewind {
     private Step restore(
             Change change, @Nullable ObjectRow was, WriteCondition condition, boolean dryRun) {
         if (was == null) {
-            return new Step(change, Outcome.IMPOSSIBLE, "what it was is not in the history");
+            return new Step(change, Outcome.IMPOSSIBLE, "its earlier version is not in the history");
         }
         if (dryRun) {
             return new Step(change, Outcome.PLANNED, "");
@@ -251,11 +265,13 @@ public final class BucketRewind {
 
     private static String why(ObjectRejected rejected) {
         return rejected.reason() == Rejection.LEASE_EXPIRED
-                ? "its bytes have left the history"
+                ? "its data has left the history window"
                 : rejected.reason() + ": " + rejected.detail();
     }
 
-    /** The objects of a listing, page by page. */
+    /**
+ * Iterates over all pages of a listing.
+ */
     private Iterator<ListedObject> all(Function<ListQuery, ObjectPage> list) {
         return new Iterator<>() {
             private Iterator<ListedObject> page = Collections.emptyIterator();

@@ -11,8 +11,7 @@ import io.cyxcloud.placement.core.placement.PlacementChoice;
 import java.time.Duration;
 
 /**
- * Follows the cluster map: one thread reads it from the beginning and on; the newest epoch counts.
- * Thread-safe.
+ * Tracks the cluster map. One thread tails the topic from the beginning and keeps the map with the highest epoch. Thread-safe.
  */
 public final class ClusterView implements AutoCloseable {
     private static final Duration STOP_MAX = Duration.ofSeconds(5);
@@ -22,7 +21,9 @@ public final class ClusterView implements AutoCloseable {
     private volatile ClusterMap map = ClusterMap.EMPTY;
     private volatile Placement placement = Placement.over(ClusterMap.EMPTY);
 
-    /** Reads what is there, then follows. */
+    /**
+ * Reads the existing maps, then starts tailing the topic.
+ */
     public ClusterView(KafkaAccess kafka) {
         this.tail = new EventTail<>(kafka, Topics.CLUSTER_MAP, EventTail.From.BEGINNING);
         tail.drain((_, _, read) -> accept(read));
@@ -42,10 +43,9 @@ public final class ClusterView implements AutoCloseable {
     }
 
     /**
-     * Waits until so many nodes take shards.
-     *
-     * @return false when the time ran out
-     */
+ * Blocks until at least {@code count} nodes accept shards.
+ * @return false on timeout
+ */
     public synchronized boolean awaitNodes(int count, Duration timeout)
             throws InterruptedException {
         long endNs = System.nanoTime() + timeout.toNanos();

@@ -6,15 +6,23 @@ import io.cyxcloud.events.topic.Topic;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
-/** Where commands are appended: the event log, or a simulated one. Thread-safe. */
+/**
+ * The destination of commands: the event log or a simulation of it. Thread-safe.
+ */
 public interface CommandLog {
-    /** As {@link EventLog#append(Topic, int, byte[], Object)}. */
+    /**
+ * See {@link EventLog#append(Topic, int, byte[], Object)}.
+ */
     <T> CompletableFuture<LogPosition> append(Topic<T> topic, int partition, byte[] key, T value);
 
-    /** As {@link EventLog#partitionCount}. */
+    /**
+ * See {@link EventLog#partitionCount}.
+ */
     int partitionCount(Topic<?> topic);
 
-    /** As {@link io.cyxcloud.events.log.RecordTimes#find}; nothing where no time is kept. */
+    /**
+ * See {@link io.cyxcloud.events.log.RecordTimes#find}. Returns empty if this log keeps no timestamps.
+ */
     default OptionalLong timeMs(Topic<?> topic, LogPosition position) {
         return OptionalLong.empty();
     }

@@ -23,8 +23,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Appends a command once and asks its partition's owner what became of it. Never appends again
- * after a failure: the first may be in the log, and might then take effect twice. Thread-safe.
+ * Appends a command once and queries the partition's owner for its outcome. A failed append is never retried, because it may have succeeded and the command could then take effect twice. Thread-safe.
  */
 final class Commands {
     private final CommandLog log;
@@ -40,7 +39,7 @@ final class Commands {
                 await(
                         log.append(
                                 Topics.BUCKET_COMMANDS,
-                                0, // it has one partition
+                                0, // the topic has one partition
                                 RecordKeys.ofText(command.name()),
                                 command),
                         deadline);
@@ -56,7 +55,7 @@ final class Commands {
                 await(
                         log.append(
                                 Topics.IDENTITY_COMMANDS,
-                                0, // it has one partition
+                                0, // the topic has one partition
                                 RecordKeys.ofText(command.subject()),
                                 command),
                         deadline);
@@ -73,7 +72,9 @@ final class Commands {
         return execute(command, partition, recordKey, command.key(), deadline);
     }
 
-    /** For a seal or its end: to one partition of all. */
+    /**
+ * Executes a bucket-wide command, such as a fence, on one object partition.
+ */
     ObjectReply execute(ObjectCommand.ForBucket command, int partition, Deadline deadline) {
         return execute(command, partition, RecordKeys.ofBucket(command.bucket()), "", deadline);
     }
@@ -90,7 +91,9 @@ final class Commands {
         return count(Topics.PLACEMENTS);
     }
 
-    /** When the log took an object command, Unix ms; nothing where there is none. */
+    /**
+ * Returns the log timestamp of an object command in Unix ms, or empty if there is no command at the position.
+ */
     OptionalLong timeMs(LogPosition position) {
         try {
             return log.timeMs(Topics.OBJECT_COMMANDS, position);

@@ -5,19 +5,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
-/** The moment by which a call ends. */
+/**
+ * The time by which a call must end, in {@link System#nanoTime} units.
+ */
 record Deadline(long atNs) {
     static Deadline in(Duration duration) {
         return new Deadline(System.nanoTime() + duration.toNanos());
     }
 
     /**
-     * The time left, at least 1 ms; throws {@link MetadataUnavailableException} when it is over.
-     */
+ * Returns the remaining time, at least 1 ms. Throws {@link MetadataUnavailableException} if the deadline has expired.
+ */
     Duration left() {
         long leftNs = atNs - System.nanoTime();
         if (leftNs <= 0) {
-            throw new MetadataUnavailableException("the metadata did not answer in time");
+            throw new MetadataUnavailableException("metadata did not respond in time");
         }
         return Duration.ofNanos(Math.max(leftNs, 1_000_000));
     }
@@ -42,9 +44,8 @@ record Deadline(long atNs) {
     }
 
     /**
-     * The future's value; its failure and the deadline's end alike are "unavailable", but for a
-     * question that has its answer.
-     */
+ * Returns the future's value. Failures and timeouts become {@link MetadataUnavailableException}, except that {@link OutOfHistoryException} is rethrown.
+ */
     <T> T await(CompletableFuture<T> future) {
         try {
             return Waits.await(future, left().toNanos());
@@ -57,7 +58,7 @@ record Deadline(long atNs) {
             }
             throw new MetadataUnavailableException(String.valueOf(e.getCause()), e.getCause());
         } catch (TimeoutException e) {
-            throw new MetadataUnavailableException("the metadata did not answer in time", e);
+            throw new MetadataUnavailableException("metadata did not respond in time", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new MetadataUnavailableException("interrupted", e);

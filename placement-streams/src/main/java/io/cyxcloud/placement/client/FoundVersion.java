@@ -8,15 +8,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What there is of a key under a version's name: an object, a delete marker, or nothing.
- *
+ * The result of a version lookup: an object, a delete marker, or nothing.
  * @param versioned whether the bucket is or was versioned
- * @param expiry when a lifecycle rule lets go of the current version; null for never, and of a
- *     version that was asked for by its name
- * @param erasedMs when something of the key was erased last, by the log's time, Unix ms, where
- *     nothing is found as of a time before; otherwise 0
- * @param latestTags for an as-of read: the latest tags of the version found and the tags of the
- *     key's current object, where they differ from the row's; otherwise empty
+ * @param expiry when a lifecycle rule expires the current version; null if never, or if a specific version was requested
+ * @param erasedMs the log time of the key's last erasure in Unix ms, if an as-of read for an earlier time found nothing; otherwise 0
+ * @param latestTags for an as-of read: the latest tags of the version found and the tags of the key's current object, where they differ from the row's; otherwise empty
  */
 public record FoundVersion(
         @Nullable ObjectRow row,

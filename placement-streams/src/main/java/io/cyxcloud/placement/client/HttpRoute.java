@@ -13,22 +13,21 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Questions to the instance that owns the partition, over the network. One that is slow is asked
- * whether it still is the owner, so that one that hangs is given up within two seconds and one that
- * is busy is not. Thread-safe.
+ * Sends each query over the network to the instance that owns its partition. While a response is slow, the route checks that the instance still owns the partition. A hung instance is therefore abandoned within two seconds, and a busy one is not. Thread-safe.
  */
 final class HttpRoute implements MetadataRoute {
-    /** An answer takes milliseconds. */
+    /**
+ * Far above the normal response time of a few milliseconds.
+ */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     private final InstanceClient client;
     private final OwnerDirectory owners;
 
     /**
-     * Makes a route.
-     *
-     * @param instances one that answers is enough, the others are found through it
-     */
+ * Creates a route.
+ * @param instances seed addresses; one reachable instance is enough to discover the others
+ */
     HttpRoute(List<QueryEndpoint> instances, TlsFiles tls) {
         this.client = new InstanceClient(tls);
         this.owners =
@@ -69,7 +68,7 @@ final class HttpRoute implements MetadataRoute {
             QueryEndpoint owner, MetadataQuery query, boolean staleOk, long untilNs) {
         long leftMs = (untilNs - System.nanoTime()) / 1_000_000;
         if (leftMs < 1) {
-            return new UnavailableAnswer("no time is left");
+            return new UnavailableAnswer("the deadline has expired");
         }
         CompletableFuture<MetadataAnswer> answer = client.ask(owner, query, staleOk, leftMs);
         try {
@@ -83,12 +82,12 @@ final class HttpRoute implements MetadataRoute {
                             query.partition(),
                             staleOk,
                             PATIENCE.toMillis())) {
-                        return new UnavailableAnswer(owner + " does not answer");
+                        return new UnavailableAnswer(owner + " does not respond");
                     }
                 }
             }
         } catch (ExecutionException e) {
-            throw new IllegalStateException("the answer never fails", e);
+            throw new IllegalStateException("the response future must not fail", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return new UnavailableAnswer("interrupted");

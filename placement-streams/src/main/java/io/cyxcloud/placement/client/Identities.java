@@ -18,9 +18,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The users of the S3 API, their access keys, groups, roles and policies. Calls block, are
- * linearizable and thread-safe; each ends within the deadline, by {@link
- * MetadataUnavailableException} at the latest.
+ * A client for S3 users and their access keys, groups, roles and policies. Calls block, are linearizable, and throw {@link MetadataUnavailableException} if the deadline expires. Thread-safe.
  */
 public final class Identities implements AutoCloseable {
     private final Asker asker;
@@ -34,29 +32,34 @@ public final class Identities implements AutoCloseable {
     }
 
     /**
-     * Connects on demand.
-     *
-     * @param instances addresses of placement instances; one that answers is enough
-     * @param tls certificate of a role that may ask: operator, for one
-     * @param log for commands; it is not closed with this
-     * @param deadline how long a call may take
-     */
+ * Creates a client that connects on demand.
+ * @param instances addresses of placement instances; one reachable instance is enough
+ * @param tls a certificate with a role that may query metadata, such as operator
+ * @param log used for commands; it is not closed with the client
+ * @param deadline the timeout of each call
+ */
     public static Identities connect(
             List<QueryEndpoint> instances, TlsFiles tls, EventLog log, Duration deadline) {
         return new Identities(new HttpRoute(instances, tls), CommandLog.of(log), deadline);
     }
 
-    /** Appends the command and waits for its outcome. Gateways know of it within a second. */
+    /**
+ * Appends the command and waits for its outcome. Gateways see the change within a second.
+ */
     public IdentityReply execute(IdentityCommand command) {
         return commands.execute(command, Deadline.in(deadline));
     }
 
-    /** All users, by name. */
+    /**
+ * Returns all users, sorted by name.
+ */
     public List<UserRow> users() {
         return asker.ask(new FindUsers(), UsersAnswer.class, Deadline.in(deadline)).users();
     }
 
-    /** What is written of one kind besides access keys, by name. */
+    /**
+ * Returns the stored entities of one kind, sorted by name. Access keys are not included.
+ */
     public List<EntityRow> entities(EntityKind kind) {
         Deadline end = Deadline.in(deadline);
         List<EntityRow> rows = new ArrayList<>();
@@ -71,7 +74,9 @@ public final class Identities implements AutoCloseable {
         }
     }
 
-    /** The same of one; empty where nothing is written of it, as of a user without policies. */
+    /**
+ * Returns one entity, or empty if nothing is stored for it, as for a user without policies.
+ */
     public Optional<EntityRow> entity(Entity entity) {
         return entities(entity.kind(), entity.name(), 1, Deadline.in(deadline)).stream()
                 .filter(row -> row.entity().equals(entity))

@@ -57,7 +57,9 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Puts questions to placement instances over HTTP/2 and mutual TLS. Thread-safe. */
+/**
+ * Sends queries to placement instances over HTTP/2 with mutual TLS. Thread-safe.
+ */
 final class InstanceClient implements AutoCloseable {
     private static final int CONNECTIONS_PER_INSTANCE = 2;
     private static final int QUERIES_WAITING_MAX = 4_096;
@@ -77,7 +79,9 @@ final class InstanceClient implements AutoCloseable {
         this(tls, QuestionStream.SILENCE_MAX);
     }
 
-    /** With another patience with an instance from which nothing comes. */
+    /**
+ * Creates a client with a custom timeout for silent instances.
+ */
     InstanceClient(TlsFiles tls, Duration silenceMax) {
         this.silenceMax = silenceMax;
         try {
@@ -96,13 +100,11 @@ final class InstanceClient implements AutoCloseable {
     }
 
     /**
-     * Asks one instance: small answers come over a stream that all share, so that none waits behind
-     * a page of a listing.
-     *
-     * @param staleOk whether a stale answer will do
-     * @param withinMs for the answer, and told to the instance; more than 0
-     * @return never fails: what went wrong is an {@link UnavailableAnswer}
-     */
+ * Sends a query to one instance. Queries with small responses share one stream. Large ones get their own request, so that a listing page does not delay other responses.
+ * @param staleOk whether a stale response is acceptable
+ * @param withinMs the timeout, which is also sent to the instance; more than 0
+ * @return a future that never fails; errors are returned as an {@link UnavailableAnswer}
+ */
     CompletableFuture<MetadataAnswer> ask(
             QueryEndpoint to, MetadataQuery query, boolean staleOk, long withinMs) {
         return switch (query) {
@@ -172,7 +174,7 @@ final class InstanceClient implements AutoCloseable {
         byte[] body = QueryWire.QUERY.encode(query);
         RequestOptions request =
                 request(to, QueryWire.PATH)
-                        // a handshake that takes longer goes on, for whoever asks next
+                        // a slower handshake continues, so that the next query can use it
                         .setIdleTimeout(withinMs)
                         .putHeader(QueryWire.DEADLINE_HEADER, Long.toString(withinMs))
                         .putHeader(QueryWire.STALE_OK_HEADER, Boolean.toString(staleOk));
@@ -192,7 +194,7 @@ final class InstanceClient implements AutoCloseable {
     @Override
     public void close() {
         try {
-            vertx.close() // and with it the client
+            vertx.close() // also closes the client
                     .toCompletionStage()
                     .toCompletableFuture()
                     .get(STOP_MAX.toMillis(), TimeUnit.MILLISECONDS);
@@ -209,7 +211,7 @@ final class InstanceClient implements AutoCloseable {
                 .setSsl(true)
                 .setSslEngineOptions(QueryTls.engine())
                 .setUseAlpn(true)
-                .setVerifyHost(false) // the role in the certificate is what counts, see below
+                .setVerifyHost(false) // the certificate's role is verified instead; see below
                 .setConnectTimeout(CONNECT_MS)
                 .setHttp2ConnectionWindowSize(QueryWire.WINDOW_BYTES)
                 .setInitialSettings(
@@ -228,7 +230,7 @@ final class InstanceClient implements AutoCloseable {
     private Future<Buffer> send(HttpClientRequest request, Buffer body) {
         if (tls.isRevoked(request.connection()) || !isPlacement(request)) {
             var _ = request.connection().close();
-            return Future.failedFuture("the peer is no placement instance, or revoked");
+            return Future.failedFuture("the peer is not a placement instance, or its certificate is revoked");
         }
         return request.send(body).compose(InstanceClient::body);
     }
@@ -239,7 +241,7 @@ final class InstanceClient implements AutoCloseable {
             return Future.failedFuture("status " + response.statusCode());
         }
         if (length != null && Long.parseLong(length) > QueryWire.ANSWER_BYTES_MAX) {
-            return Future.failedFuture("an answer of " + length + " bytes");
+            return Future.failedFuture("response of " + length + " bytes is too large");
         }
         return response.body();
     }

@@ -1,9 +1,8 @@
 package io.cyxcloud.placement.client;
 
 /**
- * How much of the past can be read, whatever the key. Times are the log's.
- *
- * @param fromMs the earliest time that can be asked for, Unix ms
- * @param horizonMs how long what was superseded is kept readable, ms
+ * The history that is readable for every key. All times are log times.
+ * @param fromMs the earliest time that can be queried, in Unix ms
+ * @param horizonMs how long superseded versions remain readable, in ms
  */
 public record KeptHistory(long fromMs, long horizonMs) {}

@@ -5,8 +5,7 @@ import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.value.Bytes;
 
 /**
- * The document that a bucket keeps of its lifecycle: in the log's own format, because object
- * partitions are told the rules by whoever finds that they do not have them yet.
+ * Encodes a bucket's lifecycle configuration. It uses the event log's format, because any client may have to forward the rules to object partitions that do not have them yet.
  */
 public final class LifecycleDocument {
     private static final AvroCodec<Lifecycle> CODEC = AvroCodec.ofEvents(Lifecycle.class);

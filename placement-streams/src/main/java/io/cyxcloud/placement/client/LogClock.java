@@ -4,21 +4,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * The log's time as far as this process knows it: its own clock, put forward by what rejections
- * tell. Never back: a partition's time stands still when the broker's clock, having been ahead, is
- * set right, and until then leases by our own clock would have ended before they begin. By a clock
- * that is ahead they are longer than need be, and the shards of an upload that is given up are kept
- * so much longer. Thread-safe.
+ * Estimates log time as the local clock plus an offset learned from rejections. The offset never decreases. When a broker clock that was ahead is corrected, a partition's time stands still, and leases based on the local clock would be expired from the start. An estimate that is ahead only makes leases longer, so the shards of abandoned uploads are kept longer. Thread-safe.
  */
 final class LogClock {
     private final LongSupplier ownMs;
     private final AtomicLong aheadMs = new AtomicLong();
 
     /**
-     * Begins with the process's own time.
-     *
-     * @param ownMs Unix ms
-     */
+ * Creates a clock that starts at local time.
+ * @param ownMs the local clock, in Unix ms
+ */
     LogClock(LongSupplier ownMs) {
         this.ownMs = ownMs;
     }
@@ -27,7 +22,9 @@ final class LogClock {
         return ownMs.getAsLong() + aheadMs.get();
     }
 
-    /** A partition's log has come to this time. */
+    /**
+ * Records that a partition's log has reached this time.
+ */
     void learn(long logMs) {
         aheadMs.accumulateAndGet(logMs - ownMs.getAsLong(), Math::max);
     }

@@ -35,36 +35,32 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metadata of buckets, objects, uploads and chunks. Every call blocks (meant for virtual
- * threads), is linearizable, and is thread-safe.
- *
- * <p>Every call ends within the client's configured deadline, by {@link
- * MetadataUnavailableException} at the latest. A rejection is a value in the reply.
- *
- * <p>Calls about objects take a bucket id that {@link #bucket} or {@link #resolve} of this same
- * instance gave. When that bucket has been deleted meanwhile, they go on in the bucket that has its
- * name now; when there is none, reads throw {@link NoSuchBucketException} and commands are rejected
- * with {@code NO_SUCH_BUCKET}. They never reply {@code BUCKET_SEALED}.
+ * Provides access to the metadata of buckets, objects, uploads and chunks. Calls block (they are meant for virtual threads) and are linearizable. Thread-safe.
+ * 
+ * <p>A call throws {@link MetadataUnavailableException} if the client's deadline expires. Rejections are returned as replies.
+ * 
+ * <p>Object calls take a bucket id returned by {@link #bucket} or {@link #resolve} of the same instance. If that bucket has since been deleted, they continue in the bucket that now has its name. If there is none, reads throw {@link NoSuchBucketException} and commands are rejected with {@code NO_SUCH_BUCKET}. They never return {@code BUCKET_SEALED}.
  */
 public interface Metadata extends AutoCloseable {
-    /** The bucket of this name, if it exists. */
+    /**
+ * Returns the bucket with this name, if it exists.
+ */
     Optional<BucketRow> bucket(String name);
 
     /**
-     * The same, from a cache where possible. Good for the calls about objects below, which notice a
-     * bucket that is gone; not an answer to whether the bucket exists.
-     */
+ * Returns the bucket with this name, from a cache if possible. The result is suitable for object calls, which detect a deleted bucket, but does not prove that the bucket exists.
+ */
     Optional<BucketRow> resolve(String name);
 
-    /** One page of buckets, sorted by name. Its cost does not depend on other owners' buckets. */
+    /**
+ * Returns one page of buckets, sorted by name. The cost does not depend on other owners' buckets.
+ */
     BucketsAnswer buckets(FindBuckets query);
 
     /**
-     * All pages from {@code first} on, each fetched when the stream reaches it and within a
-     * deadline of its own. A bucket that exists during the whole iteration appears exactly once.
-     *
-     * @param first its page size must be at least 1
-     */
+ * Returns all pages from {@code first} on. Each page is fetched lazily with its own deadline. A bucket that exists during the entire iteration appears exactly once.
+ * @param first the first query, with a page size of at least 1
+ */
     default Stream<List<BucketRow>> bucketPages(FindBuckets first) {
         if (first.countMax() == 0) {
             throw new IllegalArgumentException("a page size of 0 makes no progress");
@@ -81,135 +77,137 @@ public interface Metadata extends AutoCloseable {
     }
 
     /**
-     * Appends the command and waits for its outcome. Versioning and object lock hold when this
-     * returns: a write that begins later, through whichever gateway, is decided by them. For
-     * deletion, see below.
-     */
+ * Appends the command and waits for its outcome. Versioning and object lock changes are in effect when this returns, for every later write through any gateway. Use {@link #deleteBucket} for deletion.
+ */
     BucketReply execute(BucketCommand command);
 
-    /** What holds for versions of this bucket's objects, if it exists. */
+    /**
+ * Returns the bucket's versioning and object lock rules, if the bucket exists.
+ */
     Optional<BucketRules> rules(String name);
 
-    /** A configuration document of a bucket, if it is set. */
+    /**
+ * Returns a bucket's configuration document, if it is set.
+ */
     Optional<SettingRow> setting(String name, BucketSetting setting);
 
     /**
-     * Deletes an empty bucket (the whole protocol of seals). Rejections: {@code NO_SUCH_BUCKET},
-     * {@code BUCKET_NOT_EMPTY}, {@code DELETION_SUPERSEDED} (another deletion goes on).
-     */
+ * Deletes an empty bucket by running the fencing protocol. May be rejected with {@code NO_SUCH_BUCKET}, {@code BUCKET_NOT_EMPTY}, or {@code DELETION_SUPERSEDED} if another deletion is in progress.
+ */
     BucketReply deleteBucket(String name);
 
     /** Appends the command and waits for its outcome. */
     ObjectReply execute(ObjectCommand.ForKey command);
 
     /**
-     * The log's time, by which leases end, Unix ms: this process's clock, unless a rejection told
-     * that the log is ahead of it.
-     */
+ * Returns the estimated log time, on which leases are based, in Unix ms. This is the local clock unless a rejection showed that the log is ahead.
+ */
     default long logMs() {
         return System.currentTimeMillis();
     }
 
-    /** The current version of an object, if there is one. */
+    /**
+ * Returns the current version of an object, if there is one.
+ */
     default Optional<ObjectRow> object(BucketId bucket, String key) {
         return Optional.ofNullable(find(bucket, key, null).row());
     }
 
-    /** The version of a name; the current one when that is null. */
+    /**
+ * Returns the given version, or the current version if {@code version} is null.
+ */
     FoundVersion find(BucketId bucket, String key, @Nullable VersionName version);
 
     /**
-     * The object that was current when its partition's log had this time, Unix ms: all commands
-     * that the log took then or before, none that it took later. Of one that was a delete marker
-     * nothing is found.
-     *
-     * @throws OutOfHistoryException when the time lies before the history that is kept
-     */
+ * Returns the object that was current at a log time (Unix ms). The result reflects exactly the commands appended at or before that time. Finds nothing if the current version was a delete marker.
+ * @throws OutOfHistoryException if the time is before the history window
+ */
     FoundVersion findAsOf(BucketId bucket, String key, long timeMs);
 
     /**
-     * When the log took the command at a position of {@code cyx.object-commands}, Unix ms; nothing
-     * where there is none.
-     */
+ * Returns the timestamp of the command at a position in {@code cyx.object-commands}, in Unix ms, or empty if there is none.
+ */
     default OptionalLong timeMs(LogPosition position) {
         return OptionalLong.empty();
     }
 
-    /** How much is stored in some buckets together. */
+    /**
+ * Returns the total stored size of the given buckets.
+ */
     default StoredSize size(List<BucketId> buckets) {
-        throw new UnsupportedOperationException("sizes are not known");
+        throw new UnsupportedOperationException("this implementation does not track sizes");
     }
 
-    /** How much of the past every partition keeps. */
+    /**
+ * Returns the history that all partitions retain.
+ */
     default KeptHistory history() {
-        throw new UnsupportedOperationException("no history is kept");
+        throw new UnsupportedOperationException("this implementation does not retain history");
     }
 
-    /** A page of the bucket's versions: a merge over all partitions. */
+    /**
+ * Returns a page of the bucket's versions, merged from all partitions.
+ */
     VersionPage versions(VersionsQuery query);
 
-    /** A page of the bucket's objects: a merge over all partitions. */
+    /**
+ * Returns a page of the bucket's objects, merged from all partitions.
+ */
     ObjectPage list(ListQuery query);
 
     /**
-     * The page that {@link #list} gave when the partitions' logs had this time, Unix ms.
-     *
-     * @throws OutOfHistoryException when the time lies before the history that is kept
-     */
+ * Returns the page that {@link #list} would have returned at a log time (Unix ms).
+ * @throws OutOfHistoryException if the time is before the history window
+ */
     ObjectPage listAsOf(ListQuery query, long timeMs);
 
     /**
-     * An upload and its parts with a number above {@code afterPart}, if the upload goes on.
-     *
-     * @param afterPart 0 for the beginning
-     * @param partsMax 0 (only the upload itself) to 1000
-     */
+ * Returns an upload and its parts numbered above {@code afterPart}, if the upload is in progress.
+ * @param afterPart 0 to start at the first part
+ * @param partsMax 0 (only the upload itself) to 1000
+ */
     Optional<PartPage> parts(
             BucketId bucket, String key, UploadId upload, int afterPart, int partsMax);
 
-    /** A page of the bucket's multipart uploads. */
+    /**
+ * Returns a page of the bucket's multipart uploads.
+ */
     UploadPage uploads(UploadsQuery query);
 
     /**
-     * Where the shards of some chunks of a stream are, in order of chunk; chunks that the log does
-     * not know are left out.
-     *
-     * @param chunkCount 1 to 1000
-     */
+ * Returns the shard locations of a range of a stream's chunks, in chunk order. Unknown chunks are omitted.
+ * @param chunkCount 1 to 1000
+ */
     List<ChunkLocation> chunks(StreamId stream, int firstChunk, int chunkCount);
 
-    /** Partitions over which chunks are spread, each of which is asked for {@link #held}. */
+    /**
+ * Returns the number of chunk partitions. Callers of {@link #held} must query each of them.
+ */
     default int chunkPartitions() {
-        throw new UnsupportedOperationException("holders are not known");
+        throw new UnsupportedOperationException("this implementation does not track shards by node");
     }
 
     /**
-     * What a partition of chunks says of shards on a node: a page in the order of stream (as
-     * unsigned bytes), chunk and shard index. It has all that nodes said in the log before the
-     * call.
-     *
-     * @param partition 0 to {@link #chunkPartitions} - 1
-     * @param from the first chunk to look at; null: the very first
-     * @param chunksMax chunks looked at, 1 to 1000
-     */
+ * Returns a page of the shards that one chunk partition records for a node, ordered by stream (as unsigned bytes), chunk and shard index. It reflects all shard events appended before the call.
+ * @param partition 0 to {@link #chunkPartitions} - 1
+ * @param from the first chunk to scan; null to start at the beginning
+ * @param chunksMax the number of chunks to scan, 1 to 1000
+ */
     default HeldShardsAnswer held(
             int partition, NodeId node, @Nullable ChunkId from, int chunksMax) {
-        throw new UnsupportedOperationException("holders are not known");
+        throw new UnsupportedOperationException("this implementation does not track shards by node");
     }
 
     /**
-     * The same metadata for calls about one bucket that never go on in another: when it has been
-     * deleted they fail, also when there is a bucket of its name again. It needs no closing.
-     */
+ * Returns a view pinned to one bucket. Its calls fail if that bucket is deleted, even if the name is reused. The view needs no closing.
+ */
     default Metadata only(BucketRow bucket) {
-        throw new UnsupportedOperationException("this metadata goes by the names of buckets");
+        throw new UnsupportedOperationException("this implementation cannot be pinned to a bucket");
     }
 
     /**
-     * The same metadata for reads that may be stale: they see what the owners have folded, without
-     * asking where the log ends, and are answered when the log cannot be reached. Commands are not
-     * for it. It needs no closing.
-     */
+ * Returns a read-only view whose results may be stale. Owners respond from their current state without fetching the end offset, so reads work while the event log is unreachable. The view needs no closing.
+ */
     default Metadata staleOk() {
         return this;
     }

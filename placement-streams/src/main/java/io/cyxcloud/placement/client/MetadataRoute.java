@@ -9,38 +9,31 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a question to who can answer it: in this process, or over the network. Blocking,
- * thread-safe.
+ * Delivers a query to the owner of its partition, in this process or over the network. Calls block. Thread-safe.
  */
 public interface MetadataRoute extends AutoCloseable {
     /**
-     * Asks, and waits no longer than {@code within}. That nobody answers is an answer, too: {@code
-     * NotOwnerAnswer} or {@code UnavailableAnswer}.
-     */
+ * Sends a query and waits at most {@code within}. If no owner responds, returns {@link MetadataAnswer.NotOwnerAnswer} or {@link MetadataAnswer.UnavailableAnswer}.
+ */
     MetadataAnswer ask(MetadataQuery query, Duration within);
 
     /**
-     * As {@link #ask}, where an answer will do that is older than the question: it is given from
-     * what the instance has folded by now, and needs neither the log nor that the instance still
-     * owns the partition. What became of a command is waited for as ever.
-     */
+ * Works like {@link #ask} but accepts a stale response. The instance responds from its current state and needs neither the event log nor current ownership of the partition. Queries for a command's outcome still wait for it.
+ */
     default MetadataAnswer askStaleOk(MetadataQuery query, Duration within) {
         return ask(query, within);
     }
 
     /**
-     * For a small question: completes once the wait that {@link #ask} has is over, with what reads
-     * the answer, without waiting; fails when it never will be. Who has given up cancels it. Empty
-     * for questions that have to be asked on a thread that can wait. Does not block.
-     */
+ * Starts the wait of {@link #ask} for a small query without blocking. The future completes with a supplier that reads the response without waiting, or fails if the partition will never catch up. A caller that gives up must cancel it. Returns empty for queries that need a thread that can block.
+ */
     default Optional<CompletableFuture<Supplier<MetadataAnswer>>> whenCurrent(MetadataQuery query) {
         return Optional.empty();
     }
 
     /**
-     * The answer to a question whose wait is over, if it is at hand: found without reading a store,
-     * and so by any thread, an event loop's or one that others wait for.
-     */
+ * Returns the response to a query whose wait is over, or null if that would require reading a store. Safe to call on any thread, including an event loop.
+ */
     default @Nullable MetadataAnswer atHand(MetadataQuery query) {
         return null;
     }

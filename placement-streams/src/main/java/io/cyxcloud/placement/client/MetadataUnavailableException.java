@@ -3,8 +3,7 @@ package io.cyxcloud.placement.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metadata did not answer within the deadline. A read can be retried; whether a command took or
- * will take effect is unknown.
+ * Signals that metadata did not respond within the deadline. A read can be retried. A command may or may not take effect.
  */
 public final class MetadataUnavailableException extends RuntimeException {
     private static final long serialVersionUID = 1L;

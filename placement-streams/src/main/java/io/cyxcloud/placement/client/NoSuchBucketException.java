@@ -1,6 +1,8 @@
 package io.cyxcloud.placement.client;
 
-/** A read in a bucket that does not exist, or no longer. */
+/**
+ * Signals a read from a bucket that does not exist or was deleted.
+ */
 public final class NoSuchBucketException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

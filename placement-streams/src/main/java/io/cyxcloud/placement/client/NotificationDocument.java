@@ -4,7 +4,9 @@ import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.notification.BucketNotifications;
 import io.cyxcloud.events.value.Bytes;
 
-/** The document that a bucket keeps of whom it notifies, for the reason that lifecycles have. */
+/**
+ * Encodes a bucket's notification configuration in the event log's format, for the same reason as {@link LifecycleDocument}.
+ */
 public final class NotificationDocument {
     private static final AvroCodec<BucketNotifications> CODEC =
             AvroCodec.ofEvents(BucketNotifications.class);

@@ -2,12 +2,16 @@ package io.cyxcloud.placement.client;
 
 import java.time.Instant;
 
-/** A time was asked for that lies before the history that is kept. */
+/**
+ * Signals that a requested time is before the history window.
+ */
 public final class OutOfHistoryException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** What is kept begins at this time, Unix ms. */
+    /**
+ * Creates the exception for a history window that starts at {@code fromMs}, in Unix ms.
+ */
     public OutOfHistoryException(long fromMs) {
-        super("history is kept from " + Instant.ofEpochMilli(fromMs) + " on");
+        super("history is only retained from " + Instant.ofEpochMilli(fromMs));
     }
 }

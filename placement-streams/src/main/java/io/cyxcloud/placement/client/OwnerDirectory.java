@@ -19,21 +19,21 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which instance owns which partition. When it is not known, all instances are asked at once, and
- * whoever wants to know something of the same table meanwhile waits for the same answers. One that
- * says "I do" is believed at once, unless another one says so that has applied more; what one says
- * of another only if that other one could not be asked.
- *
- * <p>An instance that has not heard from the brokers for some time may not own what it serves any
- * more. It is passed over, but for questions whose answer may be stale. Thread-safe.
+ * Caches which instance owns each partition. On a miss it queries all instances concurrently, and other lookups for the same table wait for the same responses. An instance's claim for itself is accepted immediately, unless another claimant has applied a higher offset. A report about another instance is accepted only if that instance could not be queried directly.
+ * 
+ * <p>An instance that has lost contact with the brokers may no longer own the partitions that it serves. It is used only for queries that accept a stale response. Thread-safe.
  */
 final class OwnerDirectory {
-    /** An instance that does not answer this cheap question by then is passed over. */
+    /**
+ * An instance that does not respond to this cheap query in time is skipped.
+ */
     private static final Duration LOOK_MAX = Duration.ofMillis(500);
 
     private static final int INSTANCES_MAX = 256;
 
-    /** Asks an instance, within so many milliseconds; the answer never fails. */
+    /**
+ * Sends a query to an instance with a timeout in milliseconds. The future never fails.
+ */
     interface Asked {
         CompletableFuture<MetadataAnswer> ask(QueryEndpoint to, MetadataQuery query, long withinMs);
     }
@@ -46,7 +46,9 @@ final class OwnerDirectory {
     private final Map<MetadataTable, Look> looks = new ConcurrentHashMap<>();
     private final Map<Partition, Claim> owners = new ConcurrentHashMap<>();
 
-    /** Who serves a partition and may have lost it. */
+    /**
+ * Instances that serve a partition but may no longer own it.
+ */
     private final Map<Partition, QueryEndpoint> holders = new ConcurrentHashMap<>();
 
     private final Set<QueryEndpoint> instances = ConcurrentHashMap.newKeySet();
@@ -57,10 +59,9 @@ final class OwnerDirectory {
     }
 
     /**
-     * The owner; empty when nobody says that it is.
-     *
-     * @param staleOk whether one that may have lost the partition will do
-     */
+ * Returns the partition's owner, or empty if no instance claims it.
+ * @param staleOk whether to accept an instance that may have lost the partition
+ */
     Optional<QueryEndpoint> owner(
             MetadataTable table, int partition, boolean staleOk, long untilNs) {
         Partition wanted = new Partition(table, partition);
@@ -78,7 +79,9 @@ final class OwnerDirectory {
         return Optional.ofNullable(known);
     }
 
-    /** Whether the instance answers, within so many milliseconds, that it serves the partition. */
+    /**
+ * Returns whether the instance confirms within {@code withinMs} that it serves the partition.
+ */
     boolean isOwner(
             QueryEndpoint instance,
             MetadataTable table,
@@ -94,7 +97,9 @@ final class OwnerDirectory {
                                         && (one.current() || staleOk));
     }
 
-    /** It does not own the partition any more, or does not answer. */
+    /**
+ * Evicts an instance that no longer owns the partition or does not respond.
+ */
     void forget(MetadataTable table, int partition, QueryEndpoint owner) {
         Partition gone = new Partition(table, partition);
         owners.computeIfPresent(gone, (_, claim) -> claim.by().equals(owner) ? null : claim);
@@ -110,7 +115,9 @@ final class OwnerDirectory {
         return new QueryEndpoint(one.host(), one.port());
     }
 
-    /** One question to all instances, and who waits for what they say. */
+    /**
+ * One round of owner queries to all instances, and the callers waiting for the results.
+ */
     private final class Look {
         private final MetadataTable table;
         private final Set<QueryEndpoint> all = Set.copyOf(instances);
@@ -137,7 +144,7 @@ final class OwnerDirectory {
         @Nullable QueryEndpoint await(Partition wanted, boolean staleOk, long untilNs) {
             long leftNs = Math.min(untilNs - System.nanoTime(), LOOK_MAX.toNanos());
             CompletableFuture<Void> heard = heard(staleOk ? held : owned, wanted);
-            QueryEndpoint known = known(wanted, staleOk); // said before we waited for it
+            QueryEndpoint known = known(wanted, staleOk); // the response may have arrived before the wait began
             if (known != null || leftNs <= 0) {
                 return known;
             }

@@ -2,7 +2,9 @@ package io.cyxcloud.placement.client;
 
 import io.cyxcloud.events.value.NodeEndpoint;
 
-/** Where a placement instance answers queries. */
+/**
+ * The address on which a placement instance serves queries.
+ */
 public record QueryEndpoint(String host, int port) {
     public QueryEndpoint {
         if (host.isEmpty() || port < 1 || port > 65_535) {

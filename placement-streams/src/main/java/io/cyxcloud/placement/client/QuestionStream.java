@@ -26,36 +26,45 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Many questions to one instance over one HTTP/2 stream, which is opened when there is something to
- * ask. When it breaks, all that wait are told so, and the next question opens another. Thread-safe;
- * all of the stream happens in one event loop.
+ * Multiplexes queries to one instance over a single HTTP/2 stream, which is opened on demand. If the stream breaks, all pending queries complete as unavailable and the next query opens a new stream. All stream I/O runs on one event loop. Thread-safe.
  */
 final class QuestionStream {
     private static final int WAITING_MAX = 4_096;
 
-    /** Beyond those: an instance with too many questions is not to look dead. */
+    /**
+ * Extra capacity for owner queries, so that an overloaded instance does not appear dead.
+ */
     private static final int OWNERS_WAITING_MAX = 64;
 
     /**
-     * An instance from which nothing comes for so long although it is asked has vanished, or its
-     * network has: TCP would find that out after minutes. A busy one answers who owns what.
-     */
+ * An instance that sends nothing for this long while queries are pending is considered unreachable. TCP would take minutes to detect that. A busy instance still responds to owner queries.
+ */
     static final Duration SILENCE_MAX = Duration.ofSeconds(5);
 
     private static final long NOTHING_AWAITED = Long.MAX_VALUE;
 
-    /** How much later than its deadline a question may be given up; a timer each costs more. */
+    /**
+ * A query may time out this much after its deadline. A timer per query would cost more.
+ */
     private static final long LATE_MS_MAX = 50;
 
-    /** The way to the instance. */
+    /**
+ * The connection to the instance.
+ */
     interface Link {
-        /** Begins a request to {@link QueryWire#STREAM_PATH}. */
+        /**
+ * Starts a request to {@link QueryWire#STREAM_PATH}.
+ */
         Future<HttpClientRequest> open();
 
-        /** Whether the other end is a placement instance. */
+        /**
+ * Returns whether the peer is a placement instance.
+ */
         boolean isPlacement(HttpClientRequest request);
 
-        /** Whether its certificate is revoked by now. */
+        /**
+ * Returns whether the peer's certificate has been revoked.
+ */
         boolean isRevoked(HttpClientRequest request);
     }
 
@@ -66,10 +75,12 @@ final class QuestionStream {
     private final AtomicInteger numbers = new AtomicInteger();
     private final Map<Integer, Question> waiting = new ConcurrentHashMap<>();
 
-    /** When what is awaited was asked, or when something came since then; System.nanoTime(). */
+    /**
+ * The System.nanoTime() at which the current wait began or data last arrived.
+ */
     private volatile long silentSinceNs = NOTHING_AWAITED;
 
-    // of the event loop
+    // confined to the event loop
     private final List<Buffer> unsent = new ArrayList<>();
     private @Nullable HttpClientRequest open;
     private boolean opening;
@@ -77,7 +88,7 @@ final class QuestionStream {
 
     private record Question(CompletableFuture<MetadataAnswer> answer, long untilNs, long withinMs) {
         boolean giveUpIfLate(long nowNs) {
-            return untilNs - nowNs <= 0 && giveUp("no answer within " + withinMs + " ms");
+            return untilNs - nowNs <= 0 && giveUp("no response within " + withinMs + " ms");
         }
 
         boolean giveUp(String why) {
@@ -87,10 +98,9 @@ final class QuestionStream {
     }
 
     /**
-     * Makes one; nothing is opened yet. All happens in the context.
-     *
-     * @param silenceMax after which an instance that is asked and says nothing is given up
-     */
+ * Creates an instance without opening the stream. All I/O runs on the given context.
+ * @param silenceMax how long an instance with pending queries may be silent before the connection is closed
+ */
     QuestionStream(Context context, Link link, Duration silenceMax) {
         this.link = link;
         this.silenceMaxNs = silenceMax.toNanos();
@@ -99,17 +109,16 @@ final class QuestionStream {
     }
 
     /**
-     * Asks.
-     *
-     * @param staleOk whether a stale answer will do
-     * @param withinMs for the answer, and told to the instance; more than 0
-     * @return never fails: what went wrong is an {@link UnavailableAnswer}
-     */
+ * Sends a query.
+ * @param staleOk whether a stale response is acceptable
+ * @param withinMs the timeout, which is also sent to the instance; more than 0
+ * @return a future that never fails; errors are returned as an {@link UnavailableAnswer}
+ */
     CompletableFuture<MetadataAnswer> ask(MetadataQuery query, boolean staleOk, long withinMs) {
         int room = query instanceof FindOwners ? WAITING_MAX + OWNERS_WAITING_MAX : WAITING_MAX;
         if (waiting.size() >= room) {
             return CompletableFuture.completedFuture(
-                    new UnavailableAnswer(WAITING_MAX + " questions wait already"));
+                    new UnavailableAnswer(WAITING_MAX + " queries are already pending"));
         }
         int number = numbers.getAndIncrement();
         CompletableFuture<MetadataAnswer> answer = new CompletableFuture<>();
@@ -142,7 +151,9 @@ final class QuestionStream {
         }
     }
 
-    /** After what came was given to who waits for it. */
+    /**
+ * Resets the silence timer after received responses have been delivered.
+ */
     private void heard() {
         silentSinceNs = waiting.isEmpty() ? NOTHING_AWAITED : System.nanoTime();
     }
@@ -171,7 +182,7 @@ final class QuestionStream {
         opening = false;
         if (link.isRevoked(request) || !link.isPlacement(request)) {
             var _ = request.connection().close();
-            broken("the peer is no placement instance, or revoked");
+            broken("the peer is not a placement instance, or its certificate is revoked");
             return;
         }
         open = request;
@@ -215,7 +226,7 @@ final class QuestionStream {
     private void answer(int number, byte[] avro) {
         Question asked = waiting.remove(number);
         if (asked == null) {
-            return; // it came too late
+            return; // the query has already timed out
         }
         try {
             asked.answer.complete(QueryWire.ANSWER.decode(avro));

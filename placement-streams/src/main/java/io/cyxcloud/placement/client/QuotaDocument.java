@@ -5,7 +5,9 @@ import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.Quota;
 
-/** The document that a bucket keeps of its quota, in the log's own format. */
+/**
+ * Encodes a bucket's quota in the event log's format.
+ */
 public final class QuotaDocument {
     private static final AvroCodec<Quota> CODEC = AvroCodec.ofEvents(Quota.class);
 
@@ -15,7 +17,9 @@ public final class QuotaDocument {
         return Bytes.copyOf(CODEC.encode(quota));
     }
 
-    /** What a bucket may hold. */
+    /**
+ * Returns the bucket's quota, or {@link Quota#NONE} if it has none.
+ */
     public static Quota read(Metadata metadata, String bucket) {
         return metadata.setting(bucket, BucketSetting.QUOTA)
                 .map(row -> CODEC.decode(row.document().toArray()))

@@ -5,20 +5,19 @@ import io.cyxcloud.events.value.TlsFiles;
 import java.time.Duration;
 import java.util.List;
 
-/** Makes the metadata client of a process that runs no placement itself. */
+/**
+ * Creates the metadata client for a process that does not run a placement instance.
+ */
 public final class RemoteMetadata {
     private RemoteMetadata() {}
 
     /**
-     * Connects on demand.
-     *
-     * @param instances addresses of placement instances; one that answers is enough, the others are
-     *     found through it
-     * @param tls this process's certificate; its role must be gateway, repair, node, operator or
-     *     placement
-     * @param log for commands; it is not closed with the client
-     * @param deadline how long a call may take
-     */
+ * Creates a client that connects on demand.
+ * @param instances addresses of placement instances; one reachable instance is enough to discover the others
+ * @param tls this process's certificate; its role must be gateway, repair, node, operator or placement
+ * @param log used for commands; it is not closed with the client
+ * @param deadline the timeout of each call
+ */
     public static Metadata connect(
             List<QueryEndpoint> instances, TlsFiles tls, EventLog log, Duration deadline) {
         if (instances.isEmpty()) {

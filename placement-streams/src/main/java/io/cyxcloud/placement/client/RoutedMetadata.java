@@ -72,7 +72,9 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Metadata over a route to the owners of its partitions, and the log for commands. */
+/**
+ * Implements {@link Metadata} by routing queries to partition owners and appending commands to the event log.
+ */
 public final class RoutedMetadata implements Metadata {
     private final Asker asker;
     private final Commands commands;
@@ -87,11 +89,10 @@ public final class RoutedMetadata implements Metadata {
     private @Nullable Metadata staleOk; // guarded by this
 
     /**
-     * Makes a client.
-     *
-     * @param route is closed with the client; the log is not
-     * @param deadline how long a call may take
-     */
+ * Creates a client.
+ * @param route closed with the client, unlike the log
+ * @param deadline the timeout of each call
+ */
     public RoutedMetadata(MetadataRoute route, CommandLog log, Duration deadline) {
         this.route = route;
         this.log = log;
@@ -105,7 +106,9 @@ public final class RoutedMetadata implements Metadata {
         this.deadline = deadline;
     }
 
-    /** A client of the same asker and the same clock, with buckets of its own. */
+    /**
+ * Creates a client that shares the query client and clock of another but has its own bucket directory.
+ */
     private RoutedMetadata(RoutedMetadata like, BucketDirectory buckets) {
         this.route = like.route;
         this.log = like.log;
@@ -175,7 +178,7 @@ public final class RoutedMetadata implements Metadata {
             if (row.isEmpty()) {
                 return new BucketRejected(Rejection.NO_SUCH_BUCKET, name);
             }
-            if (hasVersions(row.get().bucket(), until)) { // spares writers the seals
+            if (hasVersions(row.get().bucket(), until)) { // avoids fencing writers unnecessarily
                 return new BucketRejected(Rejection.BUCKET_NOT_EMPTY, name);
             }
             return deletion.delete(name, until);
@@ -424,7 +427,9 @@ public final class RoutedMetadata implements Metadata {
         return asker.all(calls, until);
     }
 
-    /** Reads in a bucket; when a seal is seen, in the bucket that has its name now. */
+    /**
+ * Runs a read in a bucket. If the bucket is fenced, repeats the read in the bucket that now has its name.
+ */
     private <T> T inBucket(BucketId bucket, Deadline until, Function<BucketId, Seen<T>> read) {
         BucketId id = bucket;
         while (true) {

@@ -19,10 +19,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells every object partition the rules of a bucket, its lifecycle and whom it notifies among
- * them. Anyone may do it, and again: partitions keep the highest revision, and whoever is about to
- * say what the rules are does it first when it is not known to be done. Hence a write that begins
- * after anyone was told is decided by them.
+ * Broadcasts a bucket's rules, including its lifecycle and notification configuration, to every object partition. The broadcast is idempotent, because partitions keep the highest revision. Any client completes an unconfirmed broadcast before it returns the rules. A write that starts after any client has seen the rules is therefore decided by them.
  */
 final class RulesAnnouncement {
     private final Asker asker;
@@ -35,7 +32,9 @@ final class RulesAnnouncement {
         this.clock = clock;
     }
 
-    /** Returns when every partition has them. */
+    /**
+ * Blocks until every partition has the bucket's rules.
+ */
     void ensure(BucketRow row, Deadline deadline) {
         if (row.isAnnounced()) {
             return;
@@ -61,7 +60,7 @@ final class RulesAnnouncement {
         for (ObjectReply reply : asker.all(calls, deadline)) {
             if (reply instanceof ObjectRejected rejected) {
                 throw new MetadataUnavailableException(
-                        "a partition refused the bucket's rules: " + rejected.detail());
+                        "a partition rejected the bucket's rules: " + rejected.detail());
             }
         }
         var _ =
@@ -76,9 +75,8 @@ final class RulesAnnouncement {
     }
 
     /**
-     * At least as new as the row, as it is read later. One that is newer has a higher revision,
-     * which is announced, too, before anyone says that it holds.
-     */
+ * Reads a setting that is at least as new as the bucket row. A newer setting has a higher revision, which is also broadcast before any client reports it as effective.
+ */
     private @Nullable Bytes setting(String name, BucketSetting setting, Deadline deadline) {
         SettingRow row =
                 asker.ask(new FindSetting(name, setting), SettingAnswer.class, deadline).row();

@@ -33,11 +33,12 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Executes commands about keys, and deals with a sealed bucket: it may be gone, about to go, or
- * left sealed by a deletion that was given up. Thread-safe.
+ * Executes object commands and handles fenced buckets. A fenced bucket may be deleted, about to be deleted, or left fenced by an abandoned deletion. Thread-safe.
  */
 final class SealedWrites {
-    /** A deletion takes milliseconds; one that takes this long has lost its driver. */
+    /**
+ * A deletion normally takes milliseconds. After this timeout, its client is assumed to have died.
+ */
     static final Duration DELETION_MAX = Duration.ofSeconds(10);
 
     private static final Duration PAUSE = Duration.ofMillis(50);
@@ -63,8 +64,7 @@ final class SealedWrites {
                 return reply;
             }
             int partition = commands.partitionOf(command.bucket(), command.key());
-            // the seal before the bucket: a deletion that is not current after its seal was seen
-            // never will be, so its seal may be undone
+            // Read the fence before the bucket. A deletion that is not current after its fence was seen can never become current, so its fence may be lifted.
             DeletionId seal = sealedBy(partition, command, deadline).orElse(null);
             Optional<BucketRow> now = buckets.successor(command.bucket(), deadline);
             if (now.isEmpty()) {
@@ -105,7 +105,9 @@ final class SealedWrites {
         return new CommandId(UUID.randomUUID());
     }
 
-    /** The same command in the bucket that has the name now. */
+    /**
+ * Returns a copy of the command that targets another bucket.
+ */
     static ForKey moved(ForKey command, BucketId to) {
         return switch (command) {
             case CommitObject c ->

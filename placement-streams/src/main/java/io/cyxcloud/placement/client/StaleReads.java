@@ -10,15 +10,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A route and a log for reads that may be stale: questions say so, commands are refused. It goes on
- * without the log, as long as the partitions were counted once. Thread-safe.
+ * A route and log for stale reads. It marks queries as accepting stale responses and rejects commands. It works without the event log once the partition counts are cached. Thread-safe.
  */
 final class StaleReads implements MetadataRoute, CommandLog {
     private final MetadataRoute route;
     private final CommandLog log;
     private final Map<Topic<?>, Integer> counts = new ConcurrentHashMap<>();
 
-    /** Makes one; closing it leaves the route as it is. */
+    /**
+ * Wraps a route and a log. Closing this instance does not close the route.
+ */
     StaleReads(MetadataRoute route, CommandLog log) {
         this.route = route;
         this.log = log;
@@ -33,7 +34,7 @@ final class StaleReads implements MetadataRoute, CommandLog {
     public <T> CompletableFuture<LogPosition> append(
             Topic<T> topic, int partition, byte[] key, T value) {
         return CompletableFuture.failedFuture(
-                new UnsupportedOperationException("a command where a stale answer will do"));
+                new UnsupportedOperationException("commands are not supported on a stale-read view"));
     }
 
     @Override

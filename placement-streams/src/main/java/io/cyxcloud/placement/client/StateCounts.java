@@ -24,8 +24,7 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
- * Asks the owners of partitions how many rows of a kind they have. Blocking, thread-safe. The
- * owners count when they are asked, ten times as seldom as it takes them long.
+ * Queries partition owners for row counts. Owners count on demand, and spend at most a tenth of their time counting. Calls block. Thread-safe.
  */
 public final class StateCounts implements AutoCloseable {
     private final Asker asker;
@@ -37,22 +36,20 @@ public final class StateCounts implements AutoCloseable {
     }
 
     /**
-     * Connects on demand.
-     *
-     * @param instances addresses of placement instances; one that answers is enough
-     * @param tls certificate of a role that may ask: operator, for one
-     * @param deadline for all partitions together
-     */
+ * Creates a client that connects on demand.
+ * @param instances addresses of placement instances; one reachable instance is enough
+ * @param tls a certificate with a role that may query metadata, such as operator
+ * @param deadline the timeout for all partitions together
+ */
     public static StateCounts connect(
             List<QueryEndpoint> instances, TlsFiles tls, Duration deadline) {
         return new StateCounts(new HttpRoute(instances, tls), deadline);
     }
 
     /**
-     * What all partitions counted; several counts may be of the same kind.
-     *
-     * @param ageMs of the oldest of them
-     */
+ * The counts of all partitions. Several entries may be of the same kind.
+ * @param ageMs the age of the oldest count
+ */
     public record Counted<C>(List<C> counts, long ageMs) {
         public Counted {
             counts = List.copyOf(counts);
@@ -60,10 +57,9 @@ public final class StateCounts implements AutoCloseable {
     }
 
     /**
-     * Chunks by what is left of them.
-     *
-     * @throws MetadataUnavailableException when a partition has not counted within the deadline
-     */
+ * Returns chunk counts by shard availability.
+ * @throws MetadataUnavailableException if a partition does not respond within the deadline
+ */
     public Counted<ChunkCount> chunks(int partitionCount) {
         return everywhere(
                 partitionCount,
@@ -74,10 +70,9 @@ public final class StateCounts implements AutoCloseable {
     }
 
     /**
-     * Objects by bucket.
-     *
-     * @throws MetadataUnavailableException when a partition has not counted within the deadline
-     */
+ * Returns object counts by bucket.
+ * @throws MetadataUnavailableException if a partition does not respond within the deadline
+ */
     public Counted<ObjectCount> objects(int partitionCount) {
         return everywhere(
                 partitionCount,
@@ -88,10 +83,9 @@ public final class StateCounts implements AutoCloseable {
     }
 
     /**
-     * The number of buckets in the cluster.
-     *
-     * @throws MetadataUnavailableException when they are not told within the deadline
-     */
+ * Returns the number of buckets in the cluster.
+ * @throws MetadataUnavailableException if there is no response within the deadline
+ */
     public long buckets() {
         return asker.ask(
                         new FindBuckets("", "", null, 0),

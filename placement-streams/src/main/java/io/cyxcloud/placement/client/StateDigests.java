@@ -9,8 +9,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Asks the owners of partitions what their rows come to. Blocking, thread-safe. A digest of a
- * million rows takes seconds, in which the partition goes on folding.
+ * Queries partition owners for digests of their state. Digesting a million rows takes seconds, during which the partition keeps folding. Calls block. Thread-safe.
  */
 public final class StateDigests implements AutoCloseable {
     private final Asker asker;
@@ -22,22 +21,20 @@ public final class StateDigests implements AutoCloseable {
     }
 
     /**
-     * Connects on demand.
-     *
-     * @param instances addresses of placement instances; one that answers is enough
-     * @param tls certificate of a role that may ask: operator, for one
-     * @param deadline for one partition
-     */
+ * Creates a client that connects on demand.
+ * @param instances addresses of placement instances; one reachable instance is enough
+ * @param tls a certificate with a role that may query metadata, such as operator
+ * @param deadline the timeout for one partition
+ */
     public static StateDigests connect(
             List<QueryEndpoint> instances, TlsFiles tls, Duration deadline) {
         return new StateDigests(new HttpRoute(instances, tls), deadline);
     }
 
     /**
-     * The digest of a partition at positions that it names.
-     *
-     * @throws MetadataUnavailableException when there is none within the deadline
-     */
+ * Returns a partition's digest and the log positions at which it was taken.
+ * @throws MetadataUnavailableException if there is no response within the deadline
+ */
     public PartitionDigest digest(MetadataTable table, int partition) {
         return asker.ask(
                         new FindDigest(table, partition), DigestAnswer.class, Deadline.in(deadline))

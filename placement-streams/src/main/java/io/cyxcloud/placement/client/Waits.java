@@ -8,12 +8,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Waits with an end, for calls that nearly always have their answer long before. A timer for each
- * would wake the timers' thread twice a call, which costs as much as the call; here one thread
- * looks now and then at who has waited too long. Thread-safe.
+ * Provides cheap timeouts for calls that almost always complete early. A timer per call would wake the timer thread twice, which costs as much as the call itself. Instead, one thread periodically checks for expired waits. Thread-safe.
  */
 final class Waits {
-    /** How much later than asked a wait may end. */
+    /**
+ * A wait may end this much later than requested.
+ */
     static final long LATE_MS_MAX = 50;
 
     private static final Set<Wait> WAITING = ConcurrentHashMap.newKeySet();
@@ -26,7 +26,9 @@ final class Waits {
 
     private Waits() {}
 
-    /** As {@link CompletableFuture#get(long, TimeUnit)}, but for {@link #LATE_MS_MAX}. */
+    /**
+ * Works like {@link CompletableFuture#get(long, TimeUnit)}, but may time out up to {@link #LATE_MS_MAX} late.
+ */
     static <T> T await(CompletableFuture<T> future, long withinNs)
             throws InterruptedException, ExecutionException, TimeoutException {
         if (future.isDone()) {
@@ -55,7 +57,7 @@ final class Waits {
             try {
                 Thread.sleep(LATE_MS_MAX);
             } catch (InterruptedException e) {
-                continue; // nobody has a reason to; who waits counts on this thread
+                continue; // not expected; keep running, because waiters depend on this thread
             }
             long nowNs = System.nanoTime();
             for (Wait wait : WAITING) {

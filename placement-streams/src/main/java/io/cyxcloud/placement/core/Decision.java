@@ -2,7 +2,9 @@ package io.cyxcloud.placement.core;
 
 import java.util.List;
 
-/** What a decider makes of a command: events to fold, in order, and the reply. */
+/**
+ * The result of deciding a command: the events to fold, in order, and the reply.
+ */
 public record Decision<E, R>(List<E> events, R reply) {
     public Decision {
         events = List.copyOf(events);

@@ -16,7 +16,9 @@ public final class DerivedTopics {
                     Topics.IDENTITY_EVENTS.name(), Topics.IDENTITY_COMMANDS,
                     Topics.OBJECT_EVENTS.name(), Topics.OBJECT_COMMANDS);
 
-    /** Membership is not among them: it depends on clocks and on topics with short retention. */
+    /**
+ * The membership store is excluded, because it depends on clocks and on topics with short retention.
+ */
     private static final List<String> STORES =
             List.of(
                     PlacementTopology.BUCKET_STORE,

@@ -27,12 +27,14 @@ import org.jspecify.annotations.Nullable;
  * partition's leader does not respond.
  */
 public final class EventAudit implements AutoCloseable {
-    /** Offsets read at first from the end of a partition; transaction markers take some. */
+    /**
+ * The number of offsets read initially from the end of a partition. Transaction markers occupy some of them.
+ */
     private static final long LOOK_BACK = 64;
 
     /**
-     * Bounds the aborted events of a deposed instance: many times what it buffers of a partition.
-     */
+ * An upper bound on the aborted events of a fenced instance, many times the number that it buffers per partition.
+ */
     private static final long ABORTED_MAX = 8_192;
 
     private final RecordCursor events;
@@ -136,7 +138,9 @@ public final class EventAudit implements AutoCloseable {
         return event != null && source(event) == command;
     }
 
-    /** Takes the events' end first, so that the commands' end covers all of them. */
+    /**
+ * Opens an event partition and its command partition. Reads the events' end offset first, so that the commands' end offset covers all events.
+ */
     private long open(TopicPartition partition) {
         long end = events.open(partition);
         String source =

@@ -27,8 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the evidence of one process with the brokers. It finds the losses that the folds cannot
- * see, because no further record arrives. Blocking; for one thread.
+ * Compares one process's {@link LogEvidence} with the brokers. Detects losses that the folds cannot see because no further record arrives. Blocking and not thread-safe.
  */
 public final class LogMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogMonitor.class);
@@ -45,7 +44,9 @@ public final class LogMonitor implements AutoCloseable {
     private Map<TopicPartition, Long> lastStableEnds = Map.of();
     private Map<TopicPartition, RecordAnchor> lastAnchors = Map.of();
 
-    /** Connects on demand. */
+    /**
+ * Creates a monitor that connects lazily.
+ */
     public LogMonitor(KafkaAccess kafka, String applicationId, LogEvidence evidence) {
         this.kafka = kafka;
         this.applicationId = applicationId;
@@ -81,10 +82,9 @@ public final class LogMonitor implements AutoCloseable {
     }
 
     /**
-     * Checks all evidence, and aborts transactions that hang since the last call.
-     *
-     * @throws ExecutionException if a broker does not respond or denies a request
-     */
+ * Checks all evidence, and aborts transactions that have been hanging since the last call.
+ * @throws ExecutionException if a broker does not respond or denies a request
+ */
     public void checkAll() throws ExecutionException, InterruptedException {
         Map<TopicPartition, Long> acknowledged = evidence.acknowledged();
         Set<TopicPartition> partitions = partitions();
@@ -145,7 +145,9 @@ public final class LogMonitor implements AutoCloseable {
         }
     }
 
-    /** The catalogue's partitions, the changelogs, and the partition with the group's offsets. */
+    /**
+ * Returns the partitions of the catalogue's topics and the changelogs, and the partition that stores the group's offsets.
+ */
     private Set<TopicPartition> partitions() throws ExecutionException, InterruptedException {
         Set<String> catalogue = Topics.ALL.stream().map(Topic::name).collect(Collectors.toSet());
         List<String> names =

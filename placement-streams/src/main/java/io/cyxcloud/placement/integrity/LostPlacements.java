@@ -42,7 +42,7 @@ public final class LostPlacements {
             for (var row = cursor.from(0); row != null; row = cursor.from(row.offset() + 1)) {
                 ChunkId chunk = ChunkChangelog.chunk(row.key()).orElse(null);
                 if (chunk != null && Arrays.binarySearch(logged, hash(chunk)) < 0) {
-                    lost.remove(chunk); // the newest version of a row counts
+                    lost.remove(chunk); // The newest version of a row wins.
                     ChunkChangelog.placement(chunk, row.value())
                             .ifPresent(placed -> lost.put(chunk, placed));
                 }

@@ -17,12 +17,13 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What some records come to, and how far they lead: written as one transaction, or not at all.
- *
- * @param steps by partition; also of those that had nothing but the ends of transactions
+ * The row changes from a batch of records, and the offsets that they advance to. Both are written in one transaction.
+ * @param steps the offset advance of each partition, including partitions that contained only transaction markers
  */
 record Batch(Changes changes, Map<TopicPartition, Step> steps) {
-    /** Decodes records and folds them into changes. For one thread. */
+    /**
+ * Decodes records and folds them into row changes. Not thread-safe.
+ */
     static final class Folder {
         private record Decoded(Source<?> source, RecordDecoder<?> decoder) {}
 
@@ -41,10 +42,9 @@ record Batch(Changes changes, Map<TopicPartition, Step> steps) {
         }
 
         /**
-         * Folds.
-         *
-         * @throws ProjectionException at a record of newer software; foreign records are skipped
-         */
+ * Folds the records into row changes, skipping foreign records.
+ * @throws ProjectionException if a record was written by a newer release
+ */
         Changes fold(Iterable<ConsumerRecord<byte[], byte[]>> records) {
             Changes changes = new Changes();
             for (ConsumerRecord<byte[], byte[]> record : records) {
@@ -59,12 +59,7 @@ record Batch(Changes changes, Map<TopicPartition, Step> steps) {
                             .ifPresent(event -> topic.source.write(event, at, changes));
                 } catch (UnreadableRecordException e) {
                     throw new ProjectionException(
-                            "%s, partition %d, offset %d: %s. Nothing behind it is in the tables; a newer cyxcloud may read it"
-                                    .formatted(
-                                            record.topic(),
-                                            record.partition(),
-                                            record.offset(),
-                                            e.getMessage()),
+                            "%s, partition %d, offset %d: %s. Later records are not projected; upgrade cyxcloud to read this record".formatted(record.topic(), record.partition(), record.offset(), e.getMessage()),
                             e);
                 }
             }
@@ -72,7 +67,9 @@ record Batch(Changes changes, Map<TopicPartition, Step> steps) {
         }
     }
 
-    /** On a connection that does not commit by itself. */
+    /**
+ * Writes and commits the batch. The connection must have auto-commit disabled.
+ */
     void write(Connection database) throws SQLException {
         Rows.write(database, changes);
         Positions.advance(database, steps);

@@ -16,37 +16,47 @@ import java.util.stream.Collectors;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
 
-/** The way to the tables. */
+/**
+ * Connects to, migrates and maintains the PostgreSQL database of the projection.
+ */
 final class Database {
-    /** Beside our tables there may be others, and other migrations. */
+    /**
+ * A dedicated Flyway history table, because the schema may contain other applications' tables and migrations.
+ */
     private static final String HISTORY = "projection_migrations";
 
     private static final String MIGRATIONS =
             "classpath:io/cyxcloud/placement/projection/migrations";
 
-    /** First two characters of SQLSTATE of what may be over in a while. */
+    /**
+ * The SQLSTATE classes (first two characters) of transient errors.
+ */
     private static final Set<String> PASSING =
             Set.of(
-                    "08", // connection
-                    "40", // rolled back
-                    "53", // no memory, disk, connections left
-                    "55", // locked
-                    "57", // shut down, starting up
-                    "58"); // a disk fails
+                    "08", // connection exception
+                    "40", // transaction rollback
+                    "53", // insufficient memory, disk or connections
+                    "55", // lock not available
+                    "57", // server shutting down or starting
+                    "58"); // I/O error
 
-    /** Has the server notice within a minute that a client is gone without a word. */
+    /**
+ * Lets the server detect a dead client within a minute.
+ */
     private static final String KEEPALIVE =
             "set tcp_keepalives_idle = 30; set tcp_keepalives_interval = 10;"
                     + " set tcp_keepalives_count = 3";
 
     private Database() {}
 
-    /** Opens a connection that does not commit by itself. */
+    /**
+ * Opens a connection with auto-commit disabled.
+ */
     static Connection connect(ProjectionConfig config) throws SQLException {
-        Properties properties = new Properties(); // the URL outweighs them
+        Properties properties = new Properties(); // Parameters in the URL override these.
         properties.setProperty("ApplicationName", "cyxcloud projection");
-        properties.setProperty("connectTimeout", "10"); // s
-        properties.setProperty("socketTimeout", "120"); // s
+        properties.setProperty("connectTimeout", "10"); // seconds
+        properties.setProperty("socketTimeout", "120"); // seconds
         properties.setProperty("tcpKeepAlive", "true");
         if (!config.user().isEmpty()) {
             properties.setProperty("user", config.user());
@@ -67,7 +77,9 @@ final class Database {
         }
     }
 
-    /** Makes the tables, or makes them what this software needs. */
+    /**
+ * Creates the tables or migrates them to the current schema.
+ */
     static void migrate(ProjectionConfig config) throws SQLException {
         try {
             Flyway.configure()
@@ -77,7 +89,7 @@ final class Database {
                             config.password().isEmpty() ? null : config.password())
                     .locations(MIGRATIONS)
                     .table(HISTORY)
-                    .baselineOnMigrate(true) // the schema may have tables of others
+                    .baselineOnMigrate(true) // The schema may contain unrelated tables.
                     .baselineVersion("0")
                     .load()
                     .migrate();
@@ -87,14 +99,13 @@ final class Database {
                     throw failure;
                 }
             }
-            throw new ProjectionException("the tables cannot be made: " + e.getMessage(), e);
+            throw new ProjectionException("cannot create or migrate the tables: " + e.getMessage(), e);
         }
     }
 
     /**
-     * Whether this connection is the one that writes; it is until it ends. Only so do several
-     * processes not undo each other's work: correct they are anyway.
-     */
+ * Tries to make this connection the only writer until it closes, and returns whether it succeeded. The lock only keeps several processes from wasting each other's work; correctness does not depend on it.
+ */
     static boolean takeTurn(Connection database) throws SQLException {
         try (Statement statement = database.createStatement();
                 ResultSet taken =
@@ -108,7 +119,9 @@ final class Database {
         }
     }
 
-    /** Empties the tables; whoever writes them begins anew. */
+    /**
+ * Truncates all tables. A running projection then starts again from the beginning of the log.
+ */
     static void empty(Connection database) throws SQLException {
         try (Statement statement = database.createStatement()) {
             statement.execute(
@@ -120,7 +133,9 @@ final class Database {
         }
     }
 
-    /** Deletes requests to gateways from before a time: nobody else does. */
+    /**
+ * Deletes access log rows older than {@code beforeMs}. Nothing else removes them.
+ */
     static void forgetRequests(Connection database, long beforeMs) throws SQLException {
         try (PreparedStatement statement =
                 database.prepareStatement(
@@ -131,7 +146,9 @@ final class Database {
         }
     }
 
-    /** Whether the same may work in a while. */
+    /**
+ * Returns whether a retry may succeed.
+ */
     static boolean mayPass(SQLException failure) {
         String state = failure.getSQLState();
         return failure instanceof SQLTransientException

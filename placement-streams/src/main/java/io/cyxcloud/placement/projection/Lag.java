@@ -16,19 +16,17 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * How far the tables are behind a topic.
- *
- * @param behind offsets that are not folded; the ends of transactions count, too
+ * The lag of the projection on one topic.
+ * @param behind the number of offsets not yet projected, including transaction markers
  */
 public record Lag(Topic<?> topic, long behind) {
     private static final int QUESTION_MS_MAX = 5_000;
 
     /**
-     * Compares what the tables say with the log's ends, whether a projection runs or not.
-     *
-     * @throws ProjectionException when the database does not say, or no projection ever ran there
-     * @throws LogUnavailableException when no broker answers within seconds
-     */
+ * Compares the offsets stored in the database with the topics' end offsets. Works whether or not a projection is running.
+ * @throws ProjectionException if the database query fails or no projection has ever run against the database
+ * @throws LogUnavailableException if no broker responds within a few seconds
+ */
     public static List<Lag> of(ProjectionConfig config, KafkaAccess kafka) {
         Map<TopicPartition, Position> positions;
         try (Connection database = Database.connect(config)) {
@@ -53,7 +51,7 @@ public record Lag(Topic<?> topic, long behind) {
             }
             return all;
         } catch (KafkaException e) {
-            throw new LogUnavailableException("no broker answers: " + e.getMessage(), e);
+            throw new LogUnavailableException("no broker is responding: " + e.getMessage(), e);
         }
     }
 

@@ -26,16 +26,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the projected topics from given positions on, committed records only, without a consumer
- * group. For one thread, whose interruption ends what it waits for.
+ * Reads committed records of the projected topics from given offsets, without a consumer group. Not thread-safe. Interrupting the calling thread aborts a blocking call.
  */
 final class LogReader implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
 
-    /** Records of a batch, which is a transaction: more of them cost no less each. */
+    /**
+ * The maximum number of records per database transaction. Larger batches do not lower the cost per record.
+ */
     private static final int BATCH_RECORDS_MAX = 5_000;
 
-    /** What the brokers send at a time. */
+    /**
+ * The maximum size of a fetch response.
+ */
     private static final int FETCH_BYTES_MAX = 16 << 20;
 
     private static final Duration POLL_MAX = Duration.ofMillis(500);
@@ -45,7 +48,9 @@ final class LogReader implements AutoCloseable {
     private final Batch.Folder folder;
     private final Map<TopicPartition, Long> next = new HashMap<>();
 
-    /** When it began. */
+    /**
+ * The end offsets at the time of the last {@link #seek}.
+ */
     private Map<TopicPartition, Long> ends = Map.of();
 
     LogReader(KafkaAccess kafka) {
@@ -62,7 +67,9 @@ final class LogReader implements AutoCloseable {
         this.folder = new Batch.Folder(topic -> consumer.partitionsFor(topic.name()).size());
     }
 
-    /** Every partition that is projected, from its beginning. */
+    /**
+ * Returns offset 0 and the topic id for every projected partition.
+ */
     Map<TopicPartition, Position> beginnings() throws InterruptedException {
         List<String> topics = Sources.ALL.stream().map(Source::topic).map(Topic::name).toList();
         try (Admin admin = Admin.create(kafka.with(Map.of()))) {
@@ -77,15 +84,14 @@ final class LogReader implements AutoCloseable {
             }
             return all;
         } catch (ExecutionException e) {
-            throw new KafkaException("the topics are not known: " + e.getMessage(), e);
+            throw new KafkaException("cannot describe the projected topics: " + e.getMessage(), e);
         }
     }
 
     /**
-     * Begins, or begins again, at these positions.
-     *
-     * @throws ProjectionException when the log does not have what comes next
-     */
+ * Starts or restarts reading at the given offsets.
+ * @throws ProjectionException if the log does not contain the next record of a partition
+ */
     void seek(Map<TopicPartition, Long> positions) {
         next.clear();
         next.putAll(positions);
@@ -95,14 +101,14 @@ final class LogReader implements AutoCloseable {
         positions.forEach((partition, position) -> {
             long begin = begins.getOrDefault(partition, 0L);
             if (position > ends.getOrDefault(partition, 0L)) {
-                throw gap(partition, position, "the log ends before it", null);
+                throw gap(partition, position, "the log ends before that offset", null);
             }
             if (position < begin && isKeptForever(partition)) {
                 throw gap(partition, position, "the log begins at " + begin, null);
             }
             if (position < begin && position > 0) {
                 LOG.warn(
-                        "{}: the log no longer has offsets {} to {}; they are passed over",
+                        "{}: skipping offsets {} to {}, which are no longer in the log",
                         partition,
                         position,
                         begin - 1);
@@ -111,14 +117,16 @@ final class LogReader implements AutoCloseable {
         });
     }
 
-    /** What comes next: after half a second at most, perhaps nothing. */
+    /**
+ * Returns the next batch, which may be empty. Blocks for up to half a second.
+ */
     Batch read() {
         ConsumerRecords<byte[], byte[]> records;
         try {
             records = consumer.poll(POLL_MAX);
         } catch (OffsetOutOfRangeException e) {
             TopicPartition partition = e.offsetOutOfRangePartitions().keySet().iterator().next();
-            throw gap(partition, next.getOrDefault(partition, 0L), "the log lost it", e);
+            throw gap(partition, next.getOrDefault(partition, 0L), "the log no longer contains that offset", e);
         }
         Map<TopicPartition, Step> steps = new HashMap<>();
         for (TopicPartition partition : consumer.assignment()) {
@@ -133,7 +141,9 @@ final class LogReader implements AutoCloseable {
         return batch;
     }
 
-    /** Offsets between what was read and the end of the log, as the brokers said last. */
+    /**
+ * Returns the total lag in offsets, based on the end offsets that the brokers last reported.
+ */
     long behind() {
         return next.entrySet().stream()
                 .mapToLong(entry ->
@@ -163,8 +173,7 @@ final class LogReader implements AutoCloseable {
     private static ProjectionException gap(
             TopicPartition partition, long position, String why, @Nullable Throwable cause) {
         return new ProjectionException(
-                ("%s, partition %d: offset %d comes next, and %s. If this is the right log,"
-                                + " 'cyxcloud projection reset' begins anew")
+                ("%s, partition %d: the projection needs offset %d, but %s. If this is the correct log, run 'cyxcloud projection reset' to rebuild the tables")
                         .formatted(partition.topic(), partition.partition(), position, why),
                 cause);
     }

@@ -2,7 +2,9 @@ package io.cyxcloud.placement.projection;
 
 import java.sql.SQLException;
 
-/** The tables are not as far as this process left them: it has to look where they are. */
+/**
+ * Thrown when the offsets in the database differ from those that this process last wrote. The caller must reload them.
+ */
 final class OvertakenException extends SQLException {
     private static final long serialVersionUID = 1L;
 

@@ -7,9 +7,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A value as the element of an array parameter. */
+/**
+ * Converts column values to elements of JDBC array parameters.
+ */
 final class Parameter {
-    /** The last moment of the year 9999: what anyone says is later is then, as far as SQL goes. */
+    /**
+ * The last millisecond of the year 9999. Later timestamps are clamped to it.
+ */
     private static final long TIME_MS_MAX = 253_402_300_799_999L;
 
     private Parameter() {}
@@ -32,12 +36,16 @@ final class Parameter {
         };
     }
 
-    /** PostgreSQL's text has no character 0, keys may; it becomes SUBSTITUTE, as short as it. */
+    /**
+ * Replaces NUL, which object keys may contain but PostgreSQL text cannot, with the one-byte SUBSTITUTE character.
+ */
     private static String text(String value) {
         return value.replace('\0', '\u001a');
     }
 
-    /** The text form of an array. */
+    /**
+ * Returns a PostgreSQL array literal.
+ */
     private static String array(Stream<?> elements) {
         return elements.map(element ->
                         '"'

@@ -9,22 +9,22 @@ import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
-/** How far the log is folded, beside the rows that follow from it. */
+/**
+ * Reads and updates the projection's offsets, which are stored in the same database as the projected rows.
+ */
 final class Positions {
     /**
-     * A step in one partition.
-     *
-     * @param from where the batch began
-     * @param to where the next one does
-     * @param readUntilMs timestamp of its last record, Unix ms; 0 when it had none
-     */
+ * The progress of one batch in one partition.
+ * @param from the offset at which the batch began
+ * @param to the offset at which the next batch begins
+ * @param readUntilMs the timestamp of the batch's last record in Unix ms, or 0 if it had no records
+ */
     record Step(long from, long to, long readUntilMs) {}
 
     /**
-     * Where to go on.
-     *
-     * @param topicId the topic's, when it was first read
-     */
+ * The offset at which a partition resumes.
+ * @param topicId the topic's id when it was first read
+ */
     record Position(String topicId, long nextOffset) {}
 
     private Positions() {}
@@ -45,7 +45,9 @@ final class Positions {
         return positions;
     }
 
-    /** Of partitions that nothing was read of. */
+    /**
+ * Inserts positions for partitions that have not been read yet.
+ */
     static void add(Connection database, Map<TopicPartition, Position> positions)
             throws SQLException {
         try (PreparedStatement statement =
@@ -65,11 +67,9 @@ final class Positions {
     }
 
     /**
-     * Steps forward, in the transaction of the rows.
-     *
-     * @throws OvertakenException when a partition is not where the step begins: another process has
-     *     written, or the tables were emptied
-     */
+ * Advances the offsets in the transaction that writes the rows.
+ * @throws OvertakenException if a stored offset differs from the start of the batch, because another process wrote or the tables were reset
+ */
     static void advance(Connection database, Map<TopicPartition, Step> steps) throws SQLException {
         try (PreparedStatement statement =
                 database.prepareStatement(

@@ -19,11 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps tables of a PostgreSQL database what the event log says. Each batch of records and how far
- * it leads are one transaction, so that nothing is missed or folded twice, whoever dies when.
- *
- * <p>One thread reads, folds and writes. Brokers and databases that are away are waited for, ever
- * longer up to ten seconds; a record that cannot be read, and a gap in the log, end it.
+ * Projects the event log into PostgreSQL tables. Each batch of records is written in one transaction together with its offsets, so no crash causes a record to be skipped or applied twice.
+ * 
+ * <p>One thread reads, folds and writes. It retries unavailable brokers and databases with exponential backoff of up to ten seconds. An unreadable record or a gap in the log stops the projection.
  */
 public final class Projection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Projection.class);
@@ -42,10 +40,9 @@ public final class Projection implements AutoCloseable {
     private volatile long behindCount = UNKNOWN;
 
     /**
-     * Starts.
-     *
-     * @param ended told, with why, when it cannot go on
-     */
+ * Starts a projection on its own thread.
+ * @param ended receives the reason if the projection stops because of a permanent error
+ */
     public static Projection start(
             ProjectionConfig config, KafkaAccess kafka, Consumer<String> ended) {
         Projection projection = new Projection(config, kafka, ended);
@@ -61,10 +58,9 @@ public final class Projection implements AutoCloseable {
     }
 
     /**
-     * Empties the tables. A projection that runs, here or elsewhere, begins anew.
-     *
-     * @throws ProjectionException when the database does not do it
-     */
+ * Truncates the tables. A running projection, in any process, then starts again from the beginning of the log.
+ * @throws ProjectionException if the database operation fails
+ */
     public static void reset(ProjectionConfig config) {
         try {
             Database.migrate(config);
@@ -77,9 +73,8 @@ public final class Projection implements AutoCloseable {
     }
 
     /**
-     * Records that the log has and the tables have not; nothing while the log or the database is
-     * away, and while another process writes to the tables.
-     */
+ * Returns the number of log records not yet projected. The result is empty while the log or the database is unavailable, and while another process holds the writer lock.
+ */
     public OptionalLong behindCount() {
         long known = behindCount;
         return known == UNKNOWN ? OptionalLong.empty() : OptionalLong.of(known);
@@ -92,7 +87,7 @@ public final class Projection implements AutoCloseable {
         thread.interrupt();
         try {
             if (!thread.join(STOP_MAX)) {
-                LOG.warn("the projection is left behind: it does not stop in time");
+                LOG.warn("PostgreSQL projection did not stop within the shutdown timeout");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -138,7 +133,7 @@ public final class Projection implements AutoCloseable {
 
     private void end(@Nullable String why, Exception fault) {
         behindCount = UNKNOWN;
-        LOG.error("the projection has ended", fault);
+        LOG.error("the projection stopped because of a permanent error", fault);
         ended.accept("projection: " + why);
     }
 
@@ -146,7 +141,7 @@ public final class Projection implements AutoCloseable {
         if (Database.takeTurn(database)) {
             return;
         }
-        LOG.info("another process writes to {}; this one waits until that ends", config);
+        LOG.info("another process is writing to {}; waiting for the writer lock", config);
         while (!closing.await(TURN_PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
             if (Database.takeTurn(database)) {
                 return;
@@ -174,7 +169,7 @@ public final class Projection implements AutoCloseable {
             behindCount = behind;
             if (!level && behind == 0) {
                 level = true;
-                LOG.info("{} is level with the log", config);
+                LOG.info("{} has caught up with the log", config);
             } else if (!level && System.nanoTime() - saidNs > SAID_EVERY.toNanos()) {
                 saidNs = System.nanoTime();
                 LOG.info("{} is {} records behind the log", config, behind);
@@ -182,7 +177,9 @@ public final class Projection implements AutoCloseable {
         }
     }
 
-    /** Where the tables are, and the beginning of what they have nothing of. */
+    /**
+ * Returns the offset at which each partition resumes, and registers partitions that the database does not know yet.
+ */
     private static Map<TopicPartition, Long> positions(
             Connection database, Map<TopicPartition, Position> beginnings) throws SQLException {
         Map<TopicPartition, Position> known = Positions.read(database);
@@ -195,10 +192,7 @@ public final class Projection implements AutoCloseable {
             Position position = known.getOrDefault(partition, beginning);
             if (!position.topicId().equals(beginning.topicId())) {
                 throw new ProjectionException(
-                        partition.topic()
-                                + " is not the topic that the tables were made of, but another of"
-                                + " its name. If this is the right log, 'cyxcloud projection reset'"
-                                + " begins anew",
+                        partition.topic() + " has a different topic id than the topic that the tables were built from. If this is the correct log, run 'cyxcloud projection reset' to rebuild the tables",
                         null);
             }
             next.put(partition, position.nextOffset());

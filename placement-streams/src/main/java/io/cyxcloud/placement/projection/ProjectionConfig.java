@@ -3,17 +3,16 @@ package io.cyxcloud.placement.projection;
 import java.time.Duration;
 
 /**
- * Where the tables are.
- *
- * @param jdbcUrl of PostgreSQL; tables are made in the connection's schema
- * @param user empty: as the URL or the machine says
- * @param password empty: none
- * @param accessLogKept so long are requests to gateways among the tables
+ * The database settings of the projection.
+ * @param jdbcUrl the PostgreSQL URL; tables are created in the connection's schema
+ * @param user the database user; if empty, the URL or the operating system user determines it
+ * @param password the password, or empty for none
+ * @param accessLogKept how long access log rows are retained
  */
 public record ProjectionConfig(
         String jdbcUrl, String user, String password, Duration accessLogKept) {
     @Override
     public String toString() {
-        return jdbcUrl.replaceAll("\\?.*", ""); // what follows may be a password
+        return jdbcUrl.replaceAll("\\?.*", ""); // The query string may contain a password.
     }
 }

@@ -2,7 +2,9 @@ package io.cyxcloud.placement.projection;
 
 import org.jspecify.annotations.Nullable;
 
-/** The projection cannot go on, and trying again does not help; the message says what does. */
+/**
+ * Thrown when the projection cannot continue and a retry will not help. The message describes the remedy.
+ */
 public final class ProjectionException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

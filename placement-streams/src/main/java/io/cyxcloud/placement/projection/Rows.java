@@ -16,9 +16,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the changes of a batch: a few statements a table, however many rows. */
+/**
+ * Writes the row changes of a batch with a few statements per table, regardless of the number of rows.
+ */
 final class Rows {
-    /** The order in which they are written. */
+    /**
+ * The kinds of statement, in execution order.
+ */
     private enum Write {
         CLEAR,
         DELETE,
@@ -26,12 +30,16 @@ final class Rows {
         UPDATE
     }
 
-    /** Rows that one statement writes, each in order of the columns. */
+    /**
+ * Identifies the rows that one statement can write. Row values follow the order of {@code columns}.
+ */
     private record Form(Write write, List<Column<?>> columns) {}
 
     private Rows() {}
 
-    /** In the connection's transaction. */
+    /**
+ * Writes the changes in the connection's current transaction.
+ */
     static void write(Connection database, Changes changes) throws SQLException {
         for (TableChanges table : changes.tables()) {
             Map<Form, List<@Nullable Object[]>> forms = forms(table);

@@ -7,18 +7,21 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The SQL of many rows at once: a parameter is an array of a column's values. Names are those of
- * the catalogue, never of data.
+ * Builds multi-row SQL statements in which each parameter is an array of one column's values. Identifiers come only from {@code Tables}, never from data.
  */
 final class Statements {
     private Statements() {}
 
-    /** Deletes the rows that have these values. */
+    /**
+ * Returns a statement that deletes the rows that match the given columns.
+ */
     static String delete(Table table, List<Column<?>> columns) {
         return "delete from %s t using %s where %s".formatted(table, rows(columns), equal(columns));
     }
 
-    /** Makes rows, or gives these columns of them new values. */
+    /**
+ * Returns a statement that inserts rows, or updates the given columns of existing rows.
+ */
     static String upsert(Table table, List<Column<?>> columns) {
         List<Column<?>> others = others(table, columns);
         return "insert into %s as t (%s) select %s from %s on conflict (%s) do %s"
@@ -36,7 +39,9 @@ final class Statements {
                                                 .collect(Collectors.joining(", ")));
     }
 
-    /** Gives these columns of rows that there are new values. */
+    /**
+ * Returns a statement that updates the given columns of existing rows.
+ */
     static String update(Table table, List<Column<?>> columns) {
         return "update %s t set %s from %s where %s"
                 .formatted(
@@ -48,7 +53,9 @@ final class Statements {
                         equal(table.key()));
     }
 
-    /** The type of the elements of a column's parameter. */
+    /**
+ * Returns the PostgreSQL element type of a column's array parameter.
+ */
     static String elementType(Column.Type type) {
         return switch (type) {
             case UUID -> "uuid";

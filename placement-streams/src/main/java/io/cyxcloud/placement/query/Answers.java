@@ -24,22 +24,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds answers for whoever reads questions from the network, and must not wait. A small question
- * takes no thread while it waits for the log; of those whose wait is over a few are answered by who
- * ended it, where that is a {@link Burst} that reads, and the rest by as many threads as there are
- * cores, so that the busier it is, the less each costs. Others have a virtual thread each. Beyond
- * {@link #QUESTIONS_MAX} the answer is "unavailable", but for {@link FindOwners}. Thread-safe.
+ * Executes queries on behalf of network threads, which must not block. Thread-safe.
+ * 
+ * <p>A small query holds no thread while it waits for the log. When the wait ends inside a {@link Burst} that permits reads, that thread executes a few such queries itself. The rest run in batches on at most one thread per core, so the cost per query falls as load rises. Every other query gets a virtual thread.
+ * 
+ * <p>Beyond {@link #QUESTIONS_MAX} queries in flight, all queries except {@link FindOwners} get an "unavailable" response.
  */
 final class Answers {
     static final int QUESTIONS_MAX = 4_096;
 
-    /** Beyond those: who owns what must be told when there is too much else, or it looks dead. */
+    /**
+ * Extra permits for ownership queries. An overloaded instance that rejected them would appear dead.
+ */
     static final int OWNERS_MAX = 64;
 
-    /** How often {@link #giveUpLate} is to be called. */
+    /**
+ * How often {@link #giveUpLate} must be called.
+ */
     static final long GIVE_UP_EVERY_MS = 250;
 
-    /** The first of so many answers waits for the last. */
+    /**
+ * Bounds latency, because the first response of a batch waits for the last.
+ */
     private static final int SENT_TOGETHER_MAX = 16;
 
     private static final MetadataAnswer TOO_MANY = new UnavailableAnswer("too many queries");
@@ -61,12 +67,11 @@ final class Answers {
     }
 
     /**
-     * Sees to an answer.
-     *
-     * @param encoded the question
-     * @param staleOk whether a stale answer will do
-     * @param out gets the answer, on any thread, once
-     */
+ * Submits a query without blocking.
+ * @param encoded the Avro-encoded query
+ * @param staleOk whether a stale response is acceptable
+ * @param out receives the encoded response exactly once, on any thread
+ */
     void find(byte[] encoded, boolean staleOk, Duration within, Consumer<byte[]> out) {
         MetadataQuery query;
         try {
@@ -83,7 +88,9 @@ final class Answers {
         new Question(query, System.nanoTime() + within.toNanos(), taken, out).begin(staleOk);
     }
 
-    /** Answers those whose time is over while they wait for the log. */
+    /**
+ * Times out the queries whose deadline has passed while they wait for the log.
+ */
     void giveUpLate() {
         long nowNs = System.nanoTime();
         for (Question question : waiting) {
@@ -93,12 +100,16 @@ final class Answers {
         }
     }
 
-    /** Takes no more; those under way end by themselves. */
+    /**
+ * Stops accepting queries. Queries in flight run to completion.
+ */
     void close() {
         threads.shutdown();
     }
 
-    /** Where a place is taken for the question; null when there is none. */
+    /**
+ * Acquires a permit and returns its semaphore, or null if none is available.
+ */
     private @Nullable Semaphore roomFor(MetadataQuery query) {
         if (room.tryAcquire()) {
             return room;
@@ -106,10 +117,12 @@ final class Answers {
         return query instanceof FindOwners && roomForOwners.tryAcquire() ? roomForOwners : null;
     }
 
-    /** Answers what is ready, unless others do already. */
+    /**
+ * Starts a worker for the ready queue, unless all workers are already running.
+ */
     private void answerReady() {
         if (!answering.tryAcquire()) {
-            return; // who has a permit looks at the queue once more after giving it back
+            return; // Each running worker checks the queue again after it releases its permit.
         }
         threads.execute(() -> {
             do {
@@ -130,7 +143,7 @@ final class Answers {
             }
             next.answerAtOnce();
         }
-        answerReady(); // there is enough for another thread
+        answerReady(); // There is enough work for another thread.
     }
 
     private static byte[] encoded(MetadataAnswer answer) {
@@ -171,7 +184,7 @@ final class Answers {
             waiting.remove(this);
             if (failure == null) {
                 MetadataAnswer atHand = route.atHand(query);
-                if (atHand != null) { // to tell it costs less than to wake another thread
+                if (atHand != null) { // Responding here is cheaper than waking another thread.
                     answer(() -> atHand);
                 } else if (isOfOneRow() && Burst.takeRead()) {
                     answerAtOnce();
@@ -182,16 +195,20 @@ final class Answers {
             } else if (current.isCancelled()) {
                 answer(() -> LATE);
             } else {
-                threads.execute(this::answerInItsTime); // and it is said what is the matter
+                threads.execute(this::answerInItsTime); // The blocking path produces the appropriate error response.
             }
         }
 
-        /** Chunks are many, and their readers wait for the steps of sweeps and walks. */
+        /**
+ * Returns whether the query is a cheap read. Chunk lookups read many rows and may wait for a sweep or scan step.
+ */
         private boolean isOfOneRow() {
             return !(query instanceof FindChunks);
         }
 
-        /** Its wait is over. */
+        /**
+ * Executes the query after its wait has completed.
+ */
         void answerAtOnce() {
             answer(current.join());
         }
@@ -209,7 +226,7 @@ final class Answers {
             try {
                 answer = found(finding);
             } finally {
-                taken.release(); // whoever has the answer can ask the next
+                taken.release(); // Release first, so that a client that has the response can send its next query.
             }
             out.accept(answer);
         }
@@ -219,7 +236,7 @@ final class Answers {
                 return encoded(finding.get());
             } catch (IllegalArgumentException e) {
                 return encoded(new RefusedAnswer(String.valueOf(e.getMessage())));
-            } catch (RuntimeException | Error e) { // others wait for this thread
+            } catch (RuntimeException | Error e) { // Other queries depend on this thread, so it must survive.
                 LOG.error("a query failed", e);
                 return encoded(new UnavailableAnswer(e.toString()));
             }

@@ -25,15 +25,14 @@ import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to one broker, for one request at a time. Framing, TLS and SASL are those of Kafka's
- * clients; their queues, retries and meters, which cost more than a small request does, are left
- * out. After any failure it is only good for being closed. Deadlines are of {@link
- * System#nanoTime}. For one thread.
+ * A blocking connection to one broker with one request in flight. It reuses the framing, TLS and SASL of Kafka's clients but omits their queues, retries and metrics, which cost more than a small request. After any failure it must be closed. Deadlines are {@link System#nanoTime} values. Not thread-safe.
  */
 final class BrokerConnection implements AutoCloseable {
     private static final String CLIENT_ID = "cyx-log-ends";
 
-    /** The ends of 30,000 partitions. */
+    /**
+ * Enough for the end offsets of 30,000 partitions.
+ */
     private static final int RESPONSE_BYTES_MAX = 1 << 20;
 
     private final Selector selector;
@@ -46,10 +45,9 @@ final class BrokerConnection implements AutoCloseable {
     }
 
     /**
-     * Connects; the handshakes are left to the first request.
-     *
-     * @param address one of the broker's
-     */
+ * Opens the TCP connection. The TLS and SASL handshakes run with the first request.
+ * @param address one of the broker's addresses
+ */
     static BrokerConnection open(
             Node broker, InetAddress address, ChannelBuilder security, long untilNs)
             throws IOException {
@@ -76,11 +74,9 @@ final class BrokerConnection implements AutoCloseable {
     }
 
     /**
-     * Sends a request and waits for its response.
-     *
-     * @throws org.apache.kafka.common.KafkaException when the broker does not let us in, or its
-     *     response is none
-     */
+ * Sends a request and waits for its response.
+ * @throws org.apache.kafka.common.KafkaException if authentication fails or the response is malformed
+ */
     AbstractResponse exchange(AbstractRequest request, long untilNs) throws IOException {
         for (channel.prepare(); !channel.ready(); channel.prepare()) {
             await(untilNs);
@@ -106,11 +102,13 @@ final class BrokerConnection implements AutoCloseable {
         Utils.closeQuietly(selector, "selector");
     }
 
-    /** Until the channel can go on with what it is at. */
+    /**
+ * Waits until the channel can make progress.
+ */
     private void await(long untilNs) throws IOException {
         int leftMs = leftMs(untilNs);
         selector.selectedKeys().clear();
-        if (channel.hasBytesBuffered()) { // TLS has read ahead
+        if (channel.hasBytesBuffered()) { // TLS has already buffered data.
             selector.selectNow();
         } else {
             selector.select(leftMs);
@@ -120,12 +118,14 @@ final class BrokerConnection implements AutoCloseable {
     private static int leftMs(long untilNs) throws SocketTimeoutException {
         long leftMs = TimeUnit.NANOSECONDS.toMillis(untilNs - System.nanoTime());
         if (leftMs <= 0) {
-            throw new SocketTimeoutException("no answer in time");
+            throw new SocketTimeoutException("the broker did not respond in time");
         }
         return Math.toIntExact(leftMs);
     }
 
-    /** Where a channel notes what Kafka's clients have meters for. */
+    /**
+ * Discards the channel metadata that Kafka's clients expose as metrics.
+ */
     private static final class Unmetered implements ChannelMetadataRegistry {
         @Override
         public void registerCipherInformation(CipherInformation cipher) {}

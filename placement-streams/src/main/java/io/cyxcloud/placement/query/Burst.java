@@ -4,10 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * Keeps together what comes together. A thread that has several questions or answers in hand wakes
- * the next thread when it is through with all of them: woken by the first, that one would go off
- * with it alone, and every step after it (a request to the broker, a TLS record, a packet) would be
- * taken twice. Of the calling thread.
+ * Defers wakeups of other threads until the calling thread has processed a batch of queries or responses. If the next thread were woken by the first item, it would handle that item alone, and every later step (broker request, TLS record, packet) would happen twice. A batch is scoped to the calling thread.
  */
 final class Burst {
     private static final ScopedValue<Burst> CURRENT = ScopedValue.newInstance();
@@ -19,12 +16,16 @@ final class Burst {
         this.readsLeft = readsMax;
     }
 
-    /** Does work that is soon over, and then what it put off, also when it throws. */
+    /**
+ * Runs short work as a batch and then runs the deferred actions, even if the work throws.
+ */
     static void run(Runnable work) {
         run(0, work);
     }
 
-    /** The same on a thread that may wait for a disk: so often {@link #takeRead} says yes. */
+    /**
+ * Runs a batch on a thread that may block on disk. {@link #takeRead} returns true up to {@code readsMax} times.
+ */
     static void run(int readsMax, Runnable work) {
         Burst burst = new Burst(readsMax);
         try {
@@ -38,7 +39,9 @@ final class Burst {
         return CURRENT.isBound();
     }
 
-    /** Runs it when the burst ends, once however often it is given; outside of one, now. */
+    /**
+ * Defers an action to the end of the current batch, ignoring duplicates. Outside a batch, runs it immediately.
+ */
     static void atEnd(Runnable wake) {
         if (!isUnderWay()) {
             wake.run();
@@ -47,7 +50,9 @@ final class Burst {
         }
     }
 
-    /** Whether this thread is to read one more row itself. */
+    /**
+ * Returns whether the calling thread may read one more row itself, and counts that read.
+ */
     static boolean takeRead() {
         return isUnderWay() && CURRENT.get().readsLeft-- > 0;
     }

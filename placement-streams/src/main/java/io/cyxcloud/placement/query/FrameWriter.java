@@ -11,12 +11,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Sends frames of any thread from an event loop. Those that come while the loop is busy go
- * together: the busier it is, the less each costs. How many may wait is its users' to bound.
- * Thread-safe.
+ * Writes frames from any thread on an event loop. Frames that arrive while the loop is busy are written together, so the cost per frame falls as load rises. The queue is unbounded; callers must limit it. Thread-safe.
  */
 public final class FrameWriter {
-    /** How long an answer that comes alone waits for others that are due. */
+    /**
+ * How long a single response waits to be batched with other pending responses.
+ */
     private static final long COMPANY_MS_MAX = 1;
 
     private final Context context;
@@ -29,33 +29,38 @@ public final class FrameWriter {
     private volatile boolean ended;
 
     /**
-     * Begins.
-     *
-     * @param context where {@code out} is called
-     */
+ * Creates a writer.
+ * @param context the context on which {@code out} is called
+ */
     public FrameWriter(Context context, Consumer<Buffer> out) {
         this.context = context;
         this.out = out;
     }
 
-    /** Sends a question soon; returns whether, because the event loop may have ended. */
-    @SuppressWarnings("ThreadPriorityCheck") // only the size of batches depends on the yield
+    /**
+ * Queues a query for sending. Returns false if the event loop has shut down.
+ */
+    @SuppressWarnings("ThreadPriorityCheck") // The yield affects only the batch size.
     public boolean question(QueryFrames.Head head, byte[] avro) {
         waiting.add(QueryFrames.frame(head, avro));
         if (Thread.currentThread().isVirtual()) {
-            Thread.yield(); // those that were woken with this one may have questions, too
+            Thread.yield(); // Lets threads that were woken with this one add their queries.
         }
         sendSoon();
         return !ended;
     }
 
-    /** What sends the answer to a question that has just come; to be called once. */
+    /**
+ * Returns the callback that sends the response to a newly received query. It must be called exactly once.
+ */
     Consumer<byte[]> answerTo(int number) {
         unanswered.incrementAndGet();
         return avro -> answer(number, avro);
     }
 
-    /** A fold tells outcomes one by one, and a packet for each would cost as much as it does. */
+    /**
+ * Queues a response. It lingers briefly, because a fold publishes outcomes one at a time and a packet per outcome would cost as much as the fold itself.
+ */
     private void answer(int number, byte[] avro) {
         waiting.add(QueryFrames.frame(QueryFrames.Head.answer(number), avro));
         if (unanswered.decrementAndGet() == 0 || Burst.isUnderWay()) {
@@ -75,7 +80,7 @@ public final class FrameWriter {
         try {
             context.runOnContext(work);
         } catch (RejectedExecutionException e) {
-            ended = true; // and with the loop the connection
+            ended = true; // The connection closed with the event loop.
         }
     }
 

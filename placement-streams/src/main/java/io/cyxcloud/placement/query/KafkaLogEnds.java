@@ -20,17 +20,18 @@ import org.apache.kafka.common.utils.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks each partition's leader, each broker by itself: one that does not answer holds up the
- * questions to it and no others. A thread of its own looks leaders up, of partitions that are new
- * or whose leader failed; of the others each second, because one that was deposed may still answer,
- * and to know whether there is a broker at all.
- *
- * <p>Uncommitted ends are right here: the command topics have no transactions. Thread-safe.
+ * Fetches end offsets from partition leaders. Each broker has its own fetcher, so an unresponsive broker delays only its own partitions. Thread-safe.
+ * 
+ * <p>A background thread looks up the leaders of new partitions and of those whose leader failed. It also refreshes all leaders every second, because a deposed leader may still respond, and to detect whether any broker is reachable.
+ * 
+ * <p>Reading uncommitted end offsets is correct here, because the command topics are not transactional.
  */
 public final class KafkaLogEnds implements LogEnds {
     private static final Duration LOOK_MAX = Duration.ofSeconds(3);
 
-    /** How old what is known of leaders may be; so often brokers give a sign of life. */
+    /**
+ * The maximum age of leader metadata. Each refresh also serves as a broker liveness check.
+ */
     private static final int LEADERS_KNOWN_MS = 1_000;
 
     private static final Duration STOP_MAX = Duration.ofSeconds(5);
@@ -52,10 +53,9 @@ public final class KafkaLogEnds implements LogEnds {
     }
 
     /**
-     * With another word on who leads what.
-     *
-     * @param lookup closed in the end
-     */
+ * Creates an instance with a custom source of leader metadata.
+ * @param lookup the metadata source; it is closed with this instance
+ */
     KafkaLogEnds(KafkaAccess kafka, Consumer<byte[], byte[]> lookup) {
         this.security = new AdminClientConfig(kafka.with(Map.of()));
         this.lookup = lookup;
@@ -69,7 +69,9 @@ public final class KafkaLogEnds implements LogEnds {
         return (leader == null ? unplaced.add(wanted) : ask(leader, wanted)).copy();
     }
 
-    /** Since a broker last answered. */
+    /**
+ * Returns the time since any broker last responded.
+ */
     public Duration silence() {
         return Duration.ofNanos(Math.max(0, System.nanoTime() - heardNs));
     }
@@ -108,17 +110,19 @@ public final class KafkaLogEnds implements LogEnds {
         }
     }
 
-    /** Passes questions on to their partitions' leaders, as these are at the moment. */
+    /**
+ * Refreshes the leaders and forwards each request to its partition's current leader.
+ */
     private void place(Map<TopicPartition, CompletableFuture<Long>> batch) {
         try {
             Map<String, List<PartitionInfo>> topics = lookup.listTopics(LOOK_MAX);
             heardNs = System.nanoTime();
-            // asked for nobody, so that a new leader's epoch is known before the old one is back
+            // Probe even without a waiting reader, to learn a new leader's epoch before the old leader returns.
             for (TopicPartition known : epochs.keySet()) {
                 pass(leader(topics, known), known, new CompletableFuture<>());
             }
             batch.forEach((partition, asked) -> pass(leader(topics, partition), partition, asked));
-        } catch (RuntimeException | Error e) { // the thread goes on: nobody would see that it ended
+        } catch (RuntimeException | Error e) { // Keep the thread alive, because its death would go unnoticed.
             batch.values().forEach(asked -> asked.completeExceptionally(e));
         }
     }
@@ -142,7 +146,9 @@ public final class KafkaLogEnds implements LogEnds {
                         });
     }
 
-    /** A broker may come back at another address. */
+    /**
+ * Returns the broker's fetcher, replacing it if the broker's address has changed.
+ */
     private LeaderEnds endsAt(Node broker) {
         LeaderEnds known = brokers.get(broker.id());
         if (known != null && known.broker().equals(broker)) {

@@ -22,32 +22,35 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks one broker for the ends of partitions that it leads, from a thread of its own, with one
- * request in flight and not too many a second. Nothing is asked twice: who gets no end looks the
- * leader up anew. A name's addresses are tried in turn. Thread-safe.
+ * Fetches end offsets from one broker on a dedicated thread, with one request in flight and a rate limit. Failed requests are not retried; the caller looks up the leader again. The addresses of the broker's host name are tried in turn. Thread-safe.
  */
 final class LeaderEnds implements AutoCloseable {
-    /** Well below a broker's session: what it says later it may have said as a deposed leader. */
+    /**
+ * Well below the broker session timeout, because a later response could come from a deposed leader.
+ */
     static final Duration REQUEST_MAX = Duration.ofMillis(1_500);
 
     private static final Duration STOP_MAX = Duration.ofSeconds(5);
     private static final long IDLE_MS = 60_000;
 
-    /** Of ListOffsets; brokers have it since Kafka 3.0. */
+    /**
+ * The ListOffsets version, supported since Kafka 3.0.
+ */
     private static final short VERSION = 7;
 
     /**
-     * From one request to the next; reads that come meanwhile share the next. A request costs the
-     * broker a tenth of a millisecond of CPU, as much as several reads.
-     */
+ * The minimum interval between requests. Reads that arrive in between share the next request. A request costs the broker 0.1 ms of CPU, as much as several reads.
+ */
     private static final long EVERY_NS = 150_000;
 
     /**
-     * Rows that this thread reads itself after an answer: so few cost less than another's waking.
-     */
+ * The number of rows that this thread reads itself after a response. So few reads are cheaper than waking another thread.
+ */
     private static final int OWN_READS_MAX = 8;
 
-    /** From a connection that never gave an answer to the next, as with Kafka's clients. */
+    /**
+ * The reconnect backoff after a connection that never got a response, as in Kafka's clients.
+ */
     static final Duration RECONNECT_AFTER = Duration.ofMillis(50);
 
     private final Node broker;
@@ -57,17 +60,16 @@ final class LeaderEnds implements AutoCloseable {
     private final WaitingEnds waiting = new WaitingEnds();
     private final Thread thread;
 
-    // of the thread
+    // Accessed only by the fetcher thread.
     private @Nullable BrokerConnection connection;
-    private boolean answered = true; // on the latest connection
+    private boolean answered = true; // Whether the latest connection has received a response.
     private int addressIndex;
 
     /**
-     * Begins.
-     *
-     * @param security closed in the end
-     * @param epochs of each partition the latest leader epoch that any broker has answered in
-     */
+ * Starts the fetcher thread.
+ * @param security builds the channels; it is closed with this fetcher
+ * @param epochs the highest leader epoch that any broker has reported for each partition
+ */
     LeaderEnds(
             Node broker,
             HostResolver names,
@@ -128,7 +130,7 @@ final class LeaderEnds implements AutoCloseable {
                     () ->
                             batch.forEach((partition, asked) ->
                                     tell(partition, said.get(partition), asked)));
-        } catch (IOException | RuntimeException | Error e) { // nobody would see the thread end
+        } catch (IOException | RuntimeException | Error e) { // Keep the thread alive, because its death would go unnoticed.
             disconnect();
             IOException failure = new IOException("broker " + broker + ": " + e, e);
             batch.values().forEach(asked -> asked.completeExceptionally(failure));
@@ -176,7 +178,7 @@ final class LeaderEnds implements AutoCloseable {
         if (said != null && said.errorCode() != Errors.NONE.code()) {
             asked.completeExceptionally(Errors.forCode(said.errorCode()).exception());
         } else if (said == null || said.offset() < 0) {
-            asked.completeExceptionally(new IllegalStateException("no end of " + partition));
+            asked.completeExceptionally(new IllegalStateException("no end offset for " + partition));
         } else if (said.leaderEpoch() < epochs.merge(partition, said.leaderEpoch(), Math::max)) {
             asked.completeExceptionally(
                     new IllegalStateException(broker + " no longer leads " + partition));

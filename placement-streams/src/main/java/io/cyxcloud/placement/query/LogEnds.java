@@ -3,12 +3,13 @@ package io.cyxcloud.placement.query;
 import io.cyxcloud.events.topic.Topic;
 import java.util.concurrent.CompletableFuture;
 
-/** Where partitions of the log end at the moment. Thread-safe. */
+/**
+ * Supplies the current end offsets of log partitions. Thread-safe.
+ */
 public interface LogEnds extends AutoCloseable {
     /**
-     * The offset after the last record that all in-sync replicas have, taken from the broker after
-     * this call began: every append acknowledged before lies below it.
-     */
+ * Returns the partition's high watermark, fetched from the broker after this call began. Every append that was acknowledged before the call has a lower offset.
+ */
     CompletableFuture<Long> end(Topic<?> topic, int partition);
 
     @Override

@@ -2,8 +2,12 @@ package io.cyxcloud.placement.query;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Moves the time of a partition's log on. Thread-safe. */
+/**
+ * Advances the log time of an object partition. Thread-safe.
+ */
 public interface LogTime {
-    /** Has the log take note of the time in a partition of objects: the offset of the record. */
+    /**
+ * Appends an idle tick to an object partition and returns the record's offset.
+ */
     CompletableFuture<Long> note(int partition);
 }

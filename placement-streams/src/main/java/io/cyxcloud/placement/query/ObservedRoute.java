@@ -13,7 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a listener of the questions that go by. */
+/**
+ * A route that reports each query to a listener.
+ */
 public record ObservedRoute(MetadataRoute route, QueryListener listener) implements MetadataRoute {
     @Override
     public MetadataAnswer ask(MetadataQuery query, Duration within) {
@@ -25,14 +27,16 @@ public record ObservedRoute(MetadataRoute route, QueryListener listener) impleme
         return told(query, () -> route.askStaleOk(query, within));
     }
 
-    /** One that fails is not told: it is asked again, with {@link #ask}. */
+    /**
+ * A failed wait is not reported, because the query is then retried through {@link #ask}.
+ */
     @Override
     public Optional<CompletableFuture<Supplier<MetadataAnswer>>> whenCurrent(MetadataQuery query) {
         long beganNs = System.nanoTime();
         TraceContext trace = TraceContext.current();
         Optional<CompletableFuture<Supplier<MetadataAnswer>>> current = route.whenCurrent(query);
         current.ifPresent(waiting -> {
-            // beside it, not after it: whoever gives up cancels this very future
+            // Return the original future, not a dependent stage, so that a caller's cancellation reaches it.
             var _ =
                     waiting.whenComplete((_, failure) -> {
                         if (failure == null || waiting.isCancelled()) {
@@ -45,7 +49,9 @@ public record ObservedRoute(MetadataRoute route, QueryListener listener) impleme
         return current;
     }
 
-    /** Not told: that its wait is over was. */
+    /**
+ * Not reported, because the completion of the query's wait already was.
+ */
     @Override
     public @Nullable MetadataAnswer atHand(MetadataQuery query) {
         return route.atHand(query);

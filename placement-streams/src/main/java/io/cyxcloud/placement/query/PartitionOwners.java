@@ -4,7 +4,9 @@ import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.query.OwnedPartition;
 import java.util.List;
 
-/** Says which instance serves which partition, as far as this one knows. */
+/**
+ * Supplies this instance's view of which instance serves each partition.
+ */
 public interface PartitionOwners {
     List<OwnedPartition> owners(MetadataTable table);
 }

@@ -5,43 +5,51 @@ import io.vertx.core.buffer.Buffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts what arrives on a stream of questions or answers into frames. For one thread.
- *
+ * Splits a byte stream of queries or responses into frames. Not thread-safe.
+ * 
  * <pre>
- * | length(4) of the rest | number(4) of the question | flags(1) | within(3) ms | Avro ... |
+ * | length of the rest (4) | correlation id (4) | flags (1) | timeout in ms (3) | Avro ... |
  * </pre>
- *
- * <p>Flags: {@link #STALE_OK}; {@link #TRACED}, and a {@link TraceContext} follows the Avro. Flags
- * and time are 0 in answers.
+ * 
+ * <p>The flags are {@link #STALE_OK} and {@link #TRACED}. With the latter, a {@link TraceContext} follows the Avro payload. Flags and timeout are 0 in responses.
  */
 public final class QueryFrames {
     private static final int LENGTH_BYTES = 4;
     private static final int HEAD_BYTES = 8;
 
-    /** A stale answer will do. */
+    /**
+ * A stale response is acceptable.
+ */
     private static final int STALE_OK = 1;
 
-    /** The question is part of a trace. Who does not know the flag does not read so far. */
+    /**
+ * The query is part of a trace. A peer that does not know this flag never reads the trailing context.
+ */
     private static final int TRACED = 2;
 
     private static final int WITHIN_BITS = 24;
 
-    /** What fits: more than four hours. */
+    /**
+ * The largest timeout that fits, more than four hours.
+ */
     static final int WITHIN_MS_MAX = (1 << WITHIN_BITS) - 1;
 
-    /** Takes frames. */
+    /**
+ * Receives complete frames.
+ */
     public interface Sink {
         void frame(Head head, byte[] avro);
     }
 
     /**
-     * What is said beside a question.
-     *
-     * @param number of the question, chosen by who asks
-     * @param trace what it is part of; null for nothing that somebody wants to see
-     */
+ * The header of a frame.
+ * @param number the query's id, chosen by the client
+ * @param trace the query's trace, or null if it is not traced
+ */
     public record Head(int number, boolean staleOk, int withinMs, @Nullable TraceContext trace) {
-        /** Of an answer. */
+        /**
+ * Returns the header of a response frame.
+ */
         static Head answer(int number) {
             return new Head(number, false, 0, null);
         }
@@ -52,10 +60,9 @@ public final class QueryFrames {
     private Buffer left = Buffer.buffer();
 
     /**
-     * Begins.
-     *
-     * @param avroBytesMax of one frame
-     */
+ * Creates a decoder.
+ * @param avroBytesMax the maximum payload size of one frame
+ */
     public QueryFrames(int avroBytesMax, Sink sink) {
         this.avroBytesMax = avroBytesMax;
         this.sink = sink;
@@ -74,10 +81,9 @@ public final class QueryFrames {
     }
 
     /**
-     * Takes in what arrived, and gives the sink what is complete.
-     *
-     * @throws IllegalArgumentException when it is not a frame, or one that is too large
-     */
+ * Consumes received bytes and passes each complete frame to the sink.
+ * @throws IllegalArgumentException if a frame is malformed or too large
+ */
     public void add(Buffer part) {
         Buffer all = left.length() == 0 ? part : left.appendBuffer(part);
         int at = 0;
@@ -85,7 +91,7 @@ public final class QueryFrames {
             int length = all.getInt(at);
             if (length < HEAD_BYTES
                     || length > HEAD_BYTES + avroBytesMax + TraceContext.TEXT_CHARS) {
-                throw new IllegalArgumentException("a frame of " + length + " bytes");
+                throw new IllegalArgumentException("invalid frame length of " + length + " bytes");
             }
             int from = at + LENGTH_BYTES;
             if (all.length() - from < length) {

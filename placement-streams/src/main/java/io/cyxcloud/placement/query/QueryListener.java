@@ -2,23 +2,30 @@ package io.cyxcloud.placement.query;
 
 import io.cyxcloud.events.query.MetadataQuery;
 
-/** Told of each question that was answered. Must neither block nor throw; thread-safe. */
+/**
+ * Observes completed queries. Implementations must be thread-safe and must not block or throw.
+ */
 @FunctionalInterface
 public interface QueryListener {
-    /** What came of a question. */
+    /**
+ * The outcome of a query.
+ */
     enum Outcome {
-        /** It was answered. */
+        /**
+ * The query was served.
+ */
         ANSWERED,
         /** Another instance owns the partition. */
         NOT_OWNER,
-        /** It could not be answered in time, or not at all. */
+        /**
+ * The query timed out or failed.
+ */
         UNAVAILABLE,
     }
 
     /**
-     * A question has been answered.
-     *
-     * @param durationNs until then, or, of a small question, until it could be read
-     */
+ * Called when a query completes.
+ * @param durationNs the time until the response or, for a small query, until it was ready to be read
+ */
     void answered(Class<? extends MetadataQuery> question, Outcome outcome, long durationNs);
 }

@@ -9,11 +9,15 @@ import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
-/** Who is at the other end of a connection: the URI SAN {@code cyx://ROLE/NAME}. */
+/**
+ * The identity of a connection's peer, taken from the URI SAN {@code cyx://ROLE/NAME}.
+ */
 public record QueryPeer(String role, String name) {
     private static final int SAN_URI = 6;
 
-    /** The peer as its verified certificate names it; empty when it names none. */
+    /**
+ * Returns the identity in the peer's verified certificate, or empty if there is none.
+ */
     public static Optional<QueryPeer> of(HttpConnection connection) {
         try {
             if (!connection.isSsl()

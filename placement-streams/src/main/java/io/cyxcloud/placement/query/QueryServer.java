@@ -27,8 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves queries as {@link QueryWire} has them. Event loops read and write; {@link Answers} are
- * found by other threads.
+ * Serves the query protocol described in {@link QueryWire}. Event loops perform only I/O; {@link Answers} executes the queries on other threads.
  */
 public final class QueryServer implements AutoCloseable {
     static final Duration DEADLINE_MAX = Duration.ofSeconds(60);
@@ -44,7 +43,10 @@ public final class QueryServer implements AutoCloseable {
     private final QueryTls tls;
     private final Answers answers;
 
-    /** Listens when it returns; throws {@link IllegalStateException} when it cannot. */
+    /**
+ * Starts the server and returns once it is listening.
+ * @throws IllegalStateException if the TLS files are unusable or the address cannot be bound
+ */
     public QueryServer(QueryEndpoint bind, TlsFiles tls, MetadataRoute route) {
         this.answers = new Answers(route);
         this.vertx =
@@ -54,7 +56,7 @@ public final class QueryServer implements AutoCloseable {
             this.tls = new QueryTls(vertx, tls);
         } catch (UncheckedIOException e) {
             var _ = vertx.close();
-            throw new IllegalStateException("the query server's TLS: " + e.getMessage(), e);
+            throw new IllegalStateException("cannot set up TLS for the query server: " + e.getMessage(), e);
         }
         this.server =
                 vertx.createHttpServer(options(this.tls.server())).requestHandler(this::handle);
@@ -73,7 +75,9 @@ public final class QueryServer implements AutoCloseable {
         this.tls.follow(() -> server.updateSSLOptions(this.tls.server(), true));
     }
 
-    /** The port it listens on. */
+    /**
+ * Returns the port on which the server listens.
+ */
     public int port() {
         return server.actualPort();
     }
@@ -112,7 +116,7 @@ public final class QueryServer implements AutoCloseable {
     private void handle(HttpServerRequest request) {
         if (tls.isRevoked(request.connection())) {
             LOG.warn(
-                    "the certificate of {} is revoked: its connection ends",
+                    "closing the connection of {}: its certificate is revoked",
                     QueryPeer.of(request.connection()));
             var _ = request.connection().close();
         } else if (QueryPeer.of(request.connection())
@@ -130,7 +134,9 @@ public final class QueryServer implements AutoCloseable {
         }
     }
 
-    /** Questions and answers for as long as the other end has questions. */
+    /**
+ * Serves a stream of framed queries until the client ends it.
+ */
     private void converse(HttpServerRequest request) {
         Context context = vertx.getOrCreateContext();
         HttpServerResponse response = request.response();
@@ -163,7 +169,7 @@ public final class QueryServer implements AutoCloseable {
                 Burst.run(() -> questions.add(part));
             } catch (IllegalArgumentException e) {
                 LOG.warn(
-                        "{} sends what is no question: {}",
+                        "{} sent a malformed query frame: {}",
                         QueryPeer.of(request.connection()),
                         e.getMessage());
                 request.handler(null);

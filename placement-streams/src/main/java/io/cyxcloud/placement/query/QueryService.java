@@ -86,20 +86,18 @@ import org.apache.kafka.streams.errors.InvalidStateStoreException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers questions from the partitions that this process serves. Blocking, thread-safe.
- *
- * <p>Reads are linearizable by ReadIndex: the end of the partition's input is taken from the broker
- * after the question came, and the answer waits until the partition is applied that far. It does
- * not matter whether this process still owns the partition then: a fold is a function of the log,
- * and what was acknowledged before the question lies below that end.
- *
- * <p>A question for which a stale answer will do waits for nothing, and is answered while the log
- * cannot be reached.
+ * Executes queries against the partitions that this process serves. Blocking and thread-safe.
+ * 
+ * <p>Reads are linearizable through ReadIndex. After a query arrives, the service fetches the end offset of the partition's input from the broker and waits until the fold has applied everything before it. This is correct even if the process has lost ownership meanwhile, because the fold is a function of the log and every previously acknowledged write lies below that offset.
+ * 
+ * <p>A query that accepts a stale response does not wait, and is served even while the log is unreachable.
  */
 public final class QueryService implements MetadataRoute {
     private static final int PARTS_MAX = 1_000;
 
-    /** A note that was on its way when the question came may be too early for it, the next not. */
+    /**
+ * A tick that was already in flight when the query arrived may be too early for it. The next one cannot be.
+ */
     private static final int NOTES_AWAITED_MAX = 2;
 
     private final ServedPartitions served;
@@ -181,7 +179,9 @@ public final class QueryService implements MetadataRoute {
         }
     }
 
-    /** Replies to recent commands are in memory. */
+    /**
+ * Serves the replies to recent commands from memory.
+ */
     @Override
     public @Nullable MetadataAnswer atHand(MetadataQuery query) {
         if (!(query instanceof FindObjectOutcome find)) {
@@ -221,9 +221,8 @@ public final class QueryService implements MetadataRoute {
     }
 
     /**
-     * Of the very opening of the partition that was waited for: the same instance may open it again
-     * and be behind at first.
-     */
+ * Completes {@code current} once the offset is applied. The read is bound to the same {@code OpenPartition} that was awaited, because the instance may reopen the partition and then lag behind.
+ */
     private static void whenApplied(
             OpenPartition<?> open,
             long offset,
@@ -238,7 +237,7 @@ public final class QueryService implements MetadataRoute {
                         current.completeExceptionally(failure);
                     }
                 });
-        var _ = // who has given up waits no more
+        var _ = // Unregister the waiter if the caller cancels.
                 current.whenComplete((_, _) -> {
                     if (current.isCancelled()) {
                         open.forget(applied);
@@ -255,10 +254,9 @@ public final class QueryService implements MetadataRoute {
     }
 
     /**
-     * What an answer is to wait for.
-     *
-     * @param forEnd until all is applied that was in the log when the question came
-     */
+ * Specifies how long, and for which condition, a query waits.
+ * @param forEnd whether to wait until all records that were in the log on arrival are applied
+ */
     private record Wait(long untilNs, boolean forEnd) {}
 
     private MetadataAnswer answer(MetadataQuery query, Wait wait) {
@@ -394,7 +392,7 @@ public final class QueryService implements MetadataRoute {
                 DeletionId seal = view.sealedBy(list.query().bucket());
                 yield new UploadPageAnswer(Pages.uploadPage(view.uploads(list.query())), seal);
             }
-            case FindObjectOutcome _ -> throw new IllegalStateException("answered above");
+            case FindObjectOutcome _ -> throw new IllegalStateException("handled above");
         };
     }
 
@@ -424,10 +422,8 @@ public final class QueryService implements MetadataRoute {
     }
 
     /**
-     * Whether the log has passed a time, so that no command that comes can belong before it, and
-     * the same question has the same answer for ever. The time of a partition that nobody writes to
-     * stands still, and is moved on first.
-     */
+ * Returns whether log time has passed {@code timeMs}. No later command can then precede that time, so an as-of query is repeatable. Log time stands still on an idle partition, so this method appends a tick first if necessary.
+ */
     private boolean isOver(long timeMs, ObjectView view, Wait wait)
             throws InterruptedException, ExecutionException, TimeoutException {
         for (int i = 0;
@@ -442,7 +438,7 @@ public final class QueryService implements MetadataRoute {
     }
 
     private static MetadataAnswer notOver(long timeMs) {
-        return new UnavailableAnswer("the log's time has not passed " + timeMs);
+        return new UnavailableAnswer("log time has not passed " + timeMs);
     }
 
     private static MetadataAnswer asOf(ObjectView view, FindObjectAsOf find) {
@@ -471,7 +467,9 @@ public final class QueryService implements MetadataRoute {
         return inHistory(view, list.timeMs(), new ObjectPageAnswer(page, seal));
     }
 
-    /** Looked at after the read: what was still there then had not been purged before. */
+    /**
+ * Returns the response unless the time is outside the history window. The check follows the read, so that a concurrent purge cannot go unnoticed.
+ */
     private static MetadataAnswer inHistory(ObjectView view, long timeMs, MetadataAnswer answer) {
         long fromMs = view.history().fromMs();
         return view.clock().logMs(timeMs) < fromMs ? new OutOfHistoryAnswer(fromMs) : answer;
@@ -511,7 +509,9 @@ public final class QueryService implements MetadataRoute {
                         : view.chunks(find.stream(), find.firstChunk(), find.chunkCount()));
     }
 
-    /** Sees what nodes said before the question came, too. */
+    /**
+ * Returns a node's shards, including those from shard events appended before the query arrived.
+ */
     private MetadataAnswer held(FindHeldShards find, Wait wait)
             throws InterruptedException, ExecutionException, TimeoutException {
         ChunkView view = served.chunk(find.partition());
@@ -520,7 +520,9 @@ public final class QueryService implements MetadataRoute {
         return view.held(find.node(), find.from(), find.chunksMax());
     }
 
-    /** Not linearizable on purpose: whoever compares it goes by the positions in it. */
+    /**
+ * Returns a digest. It is deliberately not linearizable, because callers compare digests by the offsets in them.
+ */
     private MetadataAnswer digest(FindDigest find, long untilNs)
             throws InterruptedException, TimeoutException {
         return new DigestAnswer(served.digests(find.table(), find.partition()).take(untilNs));
@@ -545,7 +547,9 @@ public final class QueryService implements MetadataRoute {
                         : "the command at " + offset + " was applied");
     }
 
-    /** After a move or a restart: the row tells, if this command wrote it last. */
+    /**
+ * Derives the outcome from the row if this command wrote it last. This is needed after a partition move or a restart.
+ */
     private MetadataAnswer outcomeByRow(BucketView view, FindBucketOutcome find) {
         BucketRow row = view.bucket(find.name());
         return row != null && row.lastCommand().equals(find.commandId())

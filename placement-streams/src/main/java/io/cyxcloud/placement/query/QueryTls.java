@@ -24,9 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * TLS of one end of the queries, following its files: new certificates serve connections made from
- * then on, and a revoked peer's next question is turned away, whenever its connection was made.
- * Files that cannot be used leave everything as it is and are tried again. Thread-safe.
+ * The TLS configuration of a query client or server, reloaded when its files change. New certificates apply to new connections. A revoked peer's next query is rejected, even on an existing connection. If the new files are unusable, the current configuration stays and the reload is retried. Thread-safe.
  */
 public final class QueryTls {
     private static final Logger LOG = LoggerFactory.getLogger(QueryTls.class);
@@ -37,7 +35,10 @@ public final class QueryTls {
     private final TlsFiles files;
     private volatile TlsSnapshot snapshot;
 
-    /** Throws {@link UncheckedIOException} when the files cannot be used. */
+    /**
+ * Loads the TLS files.
+ * @throws UncheckedIOException if the files are unusable
+ */
     public QueryTls(Vertx vertx, TlsFiles files) {
         this.vertx = vertx;
         this.files = files;
@@ -48,19 +49,25 @@ public final class QueryTls {
         }
     }
 
-    /** BoringSSL where it runs: the JDK's engine sets up its cipher anew for every record. */
+    /**
+ * Returns BoringSSL where available, because the JDK engine reinitializes its cipher for every record.
+ */
     public static SSLEngineOptions engine() {
         return OpenSSLEngineOptions.isAvailable()
                 ? new OpenSSLEngineOptions()
                 : new JdkSSLEngineOptions();
     }
 
-    /** For the end that listens: peers must show a certificate. */
+    /**
+ * Returns server options that require a client certificate.
+ */
     public ServerSSLOptions server() {
         return with(new ServerSSLOptions().setClientAuth(ClientAuth.REQUIRED));
     }
 
-    /** For the end that connects; the role in the certificate takes the place of a host name. */
+    /**
+ * Returns client options. The role in the server's certificate replaces host name verification.
+ */
     public ClientSSLOptions client() {
         return with(new ClientSSLOptions().setHostnameVerificationAlgorithm(""));
     }
@@ -77,10 +84,9 @@ public final class QueryTls {
     }
 
     /**
-     * From now until the Vert.x instance closes.
-     *
-     * @param renew has the files, which are new and belong together, read again
-     */
+ * Watches the files until the Vert.x instance closes.
+ * @param renew reloads the files; called once they have changed and are consistent with each other
+ */
     public void follow(Supplier<Future<Boolean>> renew) {
         vertx.setPeriodic(
                 CHECK_PERIOD_MS,
@@ -92,7 +98,7 @@ public final class QueryTls {
                                     .onSuccess(_ -> {
                                         snapshot = fresh;
                                         LOG.info(
-                                                "TLS files of {} are in use anew",
+                                                "reloaded the TLS files of {}",
                                                 files.certificate());
                                     })
                                     .onFailure(this::unusable);
@@ -107,13 +113,15 @@ public final class QueryTls {
         LOG.warn("TLS files changed and cannot be used: {}", why.getMessage());
     }
 
-    /** Whether the authority has revoked the certificate of the other end by now. */
+    /**
+ * Returns whether the peer's certificate is currently revoked.
+ */
     public boolean isRevoked(HttpConnection connection) {
         try {
             return connection.peerCertificates().getFirst() instanceof X509Certificate shown
                     && snapshot.isRevoked(shown);
         } catch (SSLPeerUnverifiedException e) {
-            return false; // has shown none, and so is nobody
+            return false; // A peer without a certificate has no identity to revoke.
         }
     }
 }

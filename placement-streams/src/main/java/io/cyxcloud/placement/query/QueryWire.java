@@ -5,38 +5,47 @@ import io.cyxcloud.events.query.MetadataAnswer;
 import io.cyxcloud.events.query.MetadataQuery;
 
 /**
- * The query protocol, over HTTP/2 and mutual TLS: {@link MetadataQuery} and {@link MetadataAnswer}
- * as {@link AvroCodec} has them.
- *
- * <p>{@code POST /v1/query}: the body is one question, the answer's body one answer.
- *
- * <p>{@code POST /v1/queries}: both bodies go on for as long as there is something to ask, and are
- * made of {@link QueryFrames}: questions, numbered by who asks, and their answers in the order in
- * which they are ready.
+ * Constants of the query protocol, which runs over HTTP/2 with mutual TLS. Messages are {@link MetadataQuery} and {@link MetadataAnswer}, encoded by {@link AvroCodec}.
+ * 
+ * <p>{@code POST /v1/query} carries one query in the request body and one result in the response body.
+ * 
+ * <p>{@code POST /v1/queries} streams {@link QueryFrames} in both directions. The client numbers its queries, and the server sends the responses in completion order.
  */
 public final class QueryWire {
     public static final String PATH = "/v1/query";
     public static final String STREAM_PATH = "/v1/queries";
     public static final String CONTENT_TYPE = "avro/binary";
 
-    /** How long the sender waits, in ms. */
+    /**
+ * The client's timeout in ms.
+ */
     public static final String DEADLINE_HEADER = "cyx-deadline-ms";
 
-    /** {@code true} when a stale answer will do. */
+    /**
+ * Set to {@code true} if a stale response is acceptable.
+ */
     public static final String STALE_OK_HEADER = "cyx-stale-ok";
 
-    /** What a question is part of, if somebody wants to see it. */
+    /**
+ * The trace context of a traced query.
+ */
     public static final String TRACE_HEADER = "traceparent";
 
-    /** What one end sends before the other has taken it in. */
+    /**
+ * The HTTP/2 flow control window.
+ */
     public static final int WINDOW_BYTES = 1 << 20;
 
     public static final int QUERY_BYTES_MAX = 64 << 10;
 
-    /** 10,000 buckets, or 1,000 entries with keys of 1 KiB, with room to spare. */
+    /**
+ * Comfortably fits 10,000 buckets, or 1,000 entries with 1 KiB keys.
+ */
     public static final int ANSWER_BYTES_MAX = 16 << 20;
 
-    /** What is half understood is not answered. */
+    /**
+ * Decodes strictly, so that a partially understood query is rejected.
+ */
     public static final AvroCodec<MetadataQuery> QUERY = AvroCodec.strict(MetadataQuery.class);
 
     public static final AvroCodec<MetadataAnswer> ANSWER = AvroCodec.ofEvents(MetadataAnswer.class);

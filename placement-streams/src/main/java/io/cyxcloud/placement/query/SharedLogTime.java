@@ -4,7 +4,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Shares a partition's note among all who ask for one while it is on its way. Thread-safe. */
+/**
+ * Shares a partition's in-flight tick among all concurrent callers. Thread-safe.
+ */
 final class SharedLogTime implements LogTime {
     private final LogTime logTime;
     private final Map<Integer, CompletableFuture<Long>> notes = new ConcurrentHashMap<>();

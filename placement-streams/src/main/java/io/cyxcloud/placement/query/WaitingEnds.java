@@ -7,15 +7,16 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Who wants to know partitions' ends. Those who ask for the same one while a request is under way
- * share the next. Thread-safe.
+ * The pending requests for end offsets. Callers that request the same partition while a fetch is in flight share the next fetch. Thread-safe.
  */
 final class WaitingEnds {
     private final Runnable wake = this::wake;
     private Map<TopicPartition, CompletableFuture<Long>> wanted = new HashMap<>();
     private boolean closed;
 
-    /** To be completed by whoever takes it from {@link #next}. */
+    /**
+ * Registers a request. The caller of {@link #next} completes the returned future.
+ */
     synchronized CompletableFuture<Long> add(TopicPartition partition) {
         if (closed) {
             return CompletableFuture.failedFuture(closed());
@@ -30,7 +31,9 @@ final class WaitingEnds {
         notifyAll();
     }
 
-    /** All that are asked for by now; empty when nobody does for so long, or at the end. */
+    /**
+ * Removes and returns all pending requests. Returns an empty map if none arrives within {@code waitMs} or the queue is closed.
+ */
     synchronized Map<TopicPartition, CompletableFuture<Long>> next(long waitMs)
             throws InterruptedException {
         long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs);
@@ -48,7 +51,9 @@ final class WaitingEnds {
         return closed;
     }
 
-    /** Those that wait are told so, as are those that come. */
+    /**
+ * Fails all pending and future requests.
+ */
     synchronized void close() {
         closed = true;
         wanted.values().forEach(end -> end.completeExceptionally(closed()));

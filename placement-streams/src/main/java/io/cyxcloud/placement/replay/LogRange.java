@@ -14,13 +14,17 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.TopicPartition;
 
-/** Which records of a table's topics are to be folded. */
+/**
+ * Determines which records of a table's topics a replay folds.
+ */
 final class LogRange {
     private static final Duration POLL_MAX = Duration.ofMillis(500);
 
     private LogRange() {}
 
-    /** By partition, the offset before which the replay stops. */
+    /**
+ * Returns the exclusive end offset of the replay for each partition.
+ */
     static Map<TopicPartition, Long> ends(
             Consumer<?, ?> consumer, List<String> topics, ReplayEnd end) {
         List<TopicPartition> partitions = new ArrayList<>();
@@ -35,7 +39,9 @@ final class LogRange {
         };
     }
 
-    /** The number of the partitions that the first topic of a table has among these. */
+    /**
+ * Returns the sorted partition numbers of {@code topic} among the keys of {@code ends}.
+ */
     static List<Integer> numbers(Map<TopicPartition, Long> ends, String topic) {
         return ends.keySet().stream()
                 .filter(p -> p.topic().equals(topic))
@@ -47,7 +53,7 @@ final class LogRange {
     private static Map<TopicPartition, Long> at(
             Consumer<?, ?> consumer, List<TopicPartition> partitions, long timeMs) {
         Map<TopicPartition, Long> times = new HashMap<>();
-        // what the log took at that very time counts, as it does for reads of the past
+        // The time is inclusive, as it is for as-of reads.
         partitions.forEach(p -> times.put(p, timeMs + 1));
         Map<TopicPartition, OffsetAndTimestamp> found = consumer.offsetsForTimes(times);
         Map<TopicPartition, Long> ends = new HashMap<>(consumer.endOffsets(partitions));
@@ -65,10 +71,8 @@ final class LogRange {
     }
 
     /**
-     * Finds the end behind a record from the future, at which the time index stops: the offset
-     * after the last record up to {@code timeMs} that precedes every correctly stamped later
-     * record.
-     */
+ * Finds the end offset when the time index stops at a record with a future timestamp. Returns the offset after the last record up to {@code timeMs} that precedes every correctly stamped later record.
+ */
     private static long scan(
             Consumer<?, ?> consumer,
             TopicPartition partition,

@@ -13,7 +13,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
-/** The partitions of one table, each with its store. For one thread. */
+/**
+ * The replayed partitions of one table, each with its own store. Not thread-safe.
+ */
 final class RefoldedTable implements AutoCloseable {
     private final Map<Integer, ReplayedPartition> partitions = new TreeMap<>();
     private final List<DiskRows> stores = new ArrayList<>();

@@ -23,21 +23,17 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Folds the log from its beginning into fresh stores, one a table and partition, by the processors
- * of the running cluster. It only reads: no group, no transaction, nothing is published. Blocking,
- * for one thread.
- *
- * <p>The cluster map is not among the tables: clocks decide it, and every epoch of it is a record
- * of {@code cyx.cluster-map} already.
+ * Folds the log from its beginning into fresh stores, one per table and partition, using the same processors as the live cluster. It only reads: it joins no group, opens no transaction and publishes nothing. Blocking and not thread-safe.
+ * 
+ * <p>The cluster map is not replayed, because it depends on clocks and every epoch is already a record in {@code cyx.cluster-map}.
  */
 public final class Replay {
     /**
-     * How far one table is.
-     *
-     * @param recordCount records folded
-     * @param offsetsLeft offsets to the end; more than records, as transactions' marks have offsets
-     * @param elapsed since the table's first record was asked for
-     */
+ * The progress of one table.
+ * @param recordCount the number of records folded
+ * @param offsetsLeft the number of offsets remaining, including transaction markers
+ * @param elapsed the time since the replay of this table began
+ */
     public record Progress(
             MetadataTable table, long recordCount, long offsetsLeft, Duration elapsed) {
         public long recordsPerSecond() {
@@ -50,7 +46,9 @@ public final class Replay {
     private static final int RECORDS_PER_POLL_MAX = 10_000;
     private static final int FETCH_BYTES_MAX = 16 << 20;
 
-    /** A partition that gives nothing for so long, though it should, has lost its log. */
+    /**
+ * If no expected record arrives for this long, the log is assumed to be lost.
+ */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(60);
 
     private final KafkaAccess kafka;
@@ -59,12 +57,11 @@ public final class Replay {
     private final Consumer<Progress> reports;
 
     /**
-     * Prepares one.
-     *
-     * @param into folder of the stores: a new one, or empty
-     * @param garbage as the live instances have it
-     * @param reports told about once a second, and at the end of a table
-     */
+ * Creates a replay.
+ * @param into the directory for the stores; must be empty or absent
+ * @param garbage the garbage collection limits of the live instances
+ * @param reports receives progress about once per second and at the end of each table
+ */
     public Replay(KafkaAccess kafka, Path into, GarbageLimits garbage, Consumer<Progress> reports) {
         this.kafka = kafka;
         this.into = into;
@@ -73,12 +70,11 @@ public final class Replay {
     }
 
     /**
-     * Folds all tables.
-     *
-     * @return a digest a partition, by table and partition
-     * @throws IOException when the folder is not empty or cannot be made
-     * @throws IllegalStateException when the log does not reach as far as the end says
-     */
+ * Folds all tables.
+ * @return one digest per partition, ordered by table and partition
+ * @throws IOException if the directory is not empty or cannot be created
+ * @throws IllegalStateException if the log ends before {@code end}
+ */
     public List<PartitionDigest> run(ReplayEnd end) throws IOException, InterruptedException {
         Files.createDirectories(into);
         try (Stream<Path> there = Files.list(into)) {
@@ -162,7 +158,7 @@ public final class Replay {
             heardNs = count > before ? nowNs : heardNs;
             if (nowNs - heardNs > SILENCE_MAX.toNanos()) {
                 throw new IllegalStateException(
-                        "the log gives nothing more, " + left + " offsets before the end");
+                        "the log stopped returning records " + left + " offsets before the end");
             }
         }
     }

@@ -3,15 +3,23 @@ package io.cyxcloud.placement.replay;
 import io.cyxcloud.events.query.AppliedPosition;
 import java.util.List;
 
-/** Where a replay stops. */
+/**
+ * The point at which a replay stops.
+ */
 public sealed interface ReplayEnd {
-    /** Where the log ends when the replay begins. */
+    /**
+ * Stops at the end offsets as of the start of the replay.
+ */
     record Now() implements ReplayEnd {}
 
-    /** Before the first record of each partition that is as late as this, Unix ms. */
+    /**
+ * Stops before the first record of each partition that is later than {@code timeMs}, in Unix ms.
+ */
     record At(long timeMs) implements ReplayEnd {}
 
-    /** Behind exactly these records; partitions that are not named are not folded. */
+    /**
+ * Stops directly after the given records. Partitions that are not listed are skipped.
+ */
     record Behind(List<AppliedPosition> positions) implements ReplayEnd {
         public Behind {
             positions = List.copyOf(positions);

@@ -14,44 +14,54 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.WriteBufferManager;
 
 /**
- * One memory budget for all stores of the process: blocks, indexes, filters and write buffers
- * together stay at about what {@link #BUDGET_CONFIG} says, whatever the number of partitions.
+ * Configures all RocksDB stores of the process to share one memory budget. Blocks, indexes, filters and write buffers together stay near {@link #BUDGET_CONFIG}, regardless of the number of partitions.
  */
 public final class BoundedRocksDb implements RocksDBConfigSetter {
     static {
         RocksDB.loadLibrary();
-        // a compaction takes a core for a tenth of a second, and nobody waits for it
+        // A compaction occupies a core for about 100 ms, and no request waits for it.
         Env.getDefault().lowerThreadPoolCPUPriority(Priority.LOW);
     }
 
-    /** Among Kafka Streams' properties: bytes, as a Long; without it {@link #BUDGET_BYTES_MIN}. */
+    /**
+ * The Kafka Streams property for the budget in bytes, as a Long. Defaults to {@link #BUDGET_BYTES_MIN}.
+ */
     public static final String BUDGET_CONFIG = "cyxcloud.stores.budget.bytes";
 
     public static final long BUDGET_BYTES_MIN = 48L << 20;
 
     private static final long WRITE_BUFFERS_BYTES = 16L << 20;
 
-    /** A store's own limit; the shared one is what counts. */
+    /**
+ * The write buffer limit of one store. The shared limit is the effective one.
+ */
     private static final long STORE_BUFFER_BYTES = 4L << 20;
 
-    /** Smaller than RocksDB's 1 MiB: dozens of small stores would take the budget by arenas. */
+    /**
+ * Smaller than RocksDB's default of 1 MiB, with which the arenas of dozens of small stores would exhaust the budget.
+ */
     private static final long ARENA_BYTES = 256L << 10;
 
     static final double FILTER_BITS_PER_KEY = 10;
 
-    /** Of a write buffer: ten bits for a row of 60 bytes. */
+    /**
+ * The fraction of a write buffer used for its Bloom filter: ten bits per 60-byte row.
+ */
     static final double BUFFER_FILTER_SHARE = 0.02;
 
     /**
-     * A file's index and filter have to fit into one shard, or each look-up reads them anew; of
-     * RocksDB's 64 shards each would have 750 KiB.
-     */
+ * A file's index and filter must fit into one cache shard, or every lookup rereads them. RocksDB's default of 64 shards would leave only 750 KiB each.
+ */
     private static final int CACHE_SHARD_BITS = 2;
 
-    /** By their bytes; Kafka Streams makes a setter for each store. */
+    /**
+ * Budgets by size in bytes. They are static because Kafka Streams creates one setter per store.
+ */
     private static final Map<Long, Budget> BUDGETS = new ConcurrentHashMap<>();
 
-    /** The cache is charged for write buffers as well. */
+    /**
+ * A block cache that is also charged for write buffers.
+ */
     private record Budget(Cache cache, WriteBufferManager buffers) {
         static Budget of(long bytes) {
             Cache cache = new LRUCache(bytes, CACHE_SHARD_BITS, false, 0.2);
@@ -76,13 +86,15 @@ public final class BoundedRocksDb implements RocksDBConfigSetter {
         options.setMaxWriteBufferNumber(2);
         options.setMemtablePrefixBloomSizeRatio(BUFFER_FILTER_SHARE);
         options.setMemtableWholeKeyFiltering(true);
-        // Kafka Streams leaves the largest file without a filter; each new key is a miss there
+        // Kafka Streams omits the filter for the largest file, where every lookup of a new key misses.
         options.setOptimizeFiltersForHits(false);
         options.setArenaBlockSize(ARENA_BYTES);
-        options.setAllowFAllocate(false); // 4 MiB per manifest would use up a full disk's reserve
+        options.setAllowFAllocate(false); // Preallocating 4 MiB per manifest would use up the reserve on a full disk.
     }
 
-    /** Nothing: cache and buffers are shared for the life of the process. */
+    /**
+ * Does nothing, because the cache and buffers are shared for the life of the process.
+ */
     @Override
     public void close(String storeName, Options options) {}
 }

@@ -32,7 +32,7 @@ final class BucketIndex {
     BucketsAnswer page(FindBuckets query) {
         List<BucketRow> found = new ArrayList<>();
         int max = query.countMax();
-        // one row beyond the page shows whether it is truncated
+        // One extra row shows whether the page is truncated.
         scan(
                 query.owner(),
                 query.prefix(),
@@ -43,7 +43,9 @@ final class BucketIndex {
                 truncated ? found.subList(0, max) : found, truncated, count(query.owner()));
     }
 
-    /** The number of buckets of an owner id, or of the cluster if it is null. */
+    /**
+ * Returns the number of buckets of an owner id, or of the cluster if {@code owner} is null.
+ */
     long count(@Nullable String owner) {
         if (isBuilt()) {
             return counter(owner == null ? StoreKeys.bucketCount() : StoreKeys.bucketCount(owner));
@@ -64,7 +66,7 @@ final class BucketIndex {
             rows.mark(StoreKeys.ownedBucket(row.owner(), row.name()));
             increment(StoreKeys.bucketCount(row.owner()), 1);
         }
-        increment(StoreKeys.bucketCount(), all.size()); // last: readers now trust the index
+        increment(StoreKeys.bucketCount(), all.size()); // Written last, because readers use the index once this row exists.
     }
 
     void add(String owner, String name) {

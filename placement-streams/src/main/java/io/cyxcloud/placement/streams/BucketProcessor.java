@@ -18,7 +18,9 @@ import org.apache.kafka.streams.processor.api.Record;
 import org.apache.kafka.streams.processor.api.RecordMetadata;
 import org.apache.kafka.streams.state.KeyValueStore;
 
-/** Bucket commands: load, decide, fold, store, forward, publish. */
+/**
+ * Processes bucket commands: loads the state, decides, folds and stores the events, forwards them, and publishes the reply.
+ */
 final class BucketProcessor implements Processor<byte[], byte[], OutKey, byte[]> {
     private static final RecordDecoder<BucketCommand> COMMAND =
             RecordDecoder.strict(Topics.BUCKET_COMMANDS);
@@ -88,6 +90,6 @@ final class BucketProcessor implements Processor<byte[], byte[], OutKey, byte[]>
 
     private BucketReply passOver(RecordMetadata at) {
         view.open().write(() -> rows.putPosition(0, at.offset()));
-        return new BucketRejected(Rejection.INVALID_ARGUMENT, "not readable");
+        return new BucketRejected(Rejection.INVALID_ARGUMENT, "the command cannot be decoded");
     }
 }

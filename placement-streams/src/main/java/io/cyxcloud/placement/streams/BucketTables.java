@@ -23,7 +23,9 @@ import java.util.Objects;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** Buckets and their configuration documents, on {@link Rows}. */
+/**
+ * Stores buckets and their configuration documents in {@link Rows}.
+ */
 final class BucketTables {
     private static final AvroCodec<BucketRow> BUCKET = AvroCodec.strict(BucketRow.class);
     private static final AvroCodec<SettingRow> SETTING = AvroCodec.strict(SettingRow.class);
@@ -48,7 +50,9 @@ final class BucketTables {
         return index.page(query);
     }
 
-    /** For a CreateBucket, the number of buckets that its owner has; otherwise 0. */
+    /**
+ * Returns the owner's bucket count for a CreateBucket command, and 0 for other commands.
+ */
     long ownedCount(BucketCommand command) {
         return command instanceof CreateBucket create ? index.count(create.owner()) : 0;
     }
@@ -87,7 +91,7 @@ final class BucketTables {
     }
 
     private void dropSettings(String name) {
-        List<Bytes> keys = new ArrayList<>(); // at most one a kind
+        List<Bytes> keys = new ArrayList<>(); // At most one per kind of setting.
         Bytes prefix = StoreKeys.settings(name);
         rows.scan(prefix, StoreKeys.after(prefix), (key, _) -> keys.add(key));
         keys.forEach(rows::drop);

@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads of the bucket partition. Thread-safe; each throws {@link NotServedException} once closed.
+ * Read access to the bucket partition. Thread-safe. Reads throw {@link NotServedException} once the partition is closed.
  */
 public final class BucketView {
     private final OpenPartition<BucketReply> open;
@@ -35,7 +35,6 @@ public final class BucketView {
         return open;
     }
 
-    /** Takes digests of the rows. */
     public DigestTaker digests() {
         return digests;
     }
@@ -48,7 +47,9 @@ public final class BucketView {
         return open.read(() -> tables.setting(name, setting));
     }
 
-    /** One page of buckets, sorted by name. */
+    /**
+ * Returns one page of buckets, sorted by name.
+ */
     public BucketsAnswer buckets(FindBuckets query) {
         return open.read(() -> tables.buckets(query));
     }

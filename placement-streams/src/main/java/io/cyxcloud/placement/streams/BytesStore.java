@@ -6,7 +6,9 @@ import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.jspecify.annotations.Nullable;
 
-/** A store with one writer, whose other ways to write follow from {@code get} and {@code put}. */
+/**
+ * A single-writer store whose remaining write methods are derived from {@code get} and {@code put}.
+ */
 interface BytesStore extends KeyValueStore<Bytes, byte[]> {
     @Override
     default byte @Nullable [] putIfAbsent(Bytes key, byte[] value) {

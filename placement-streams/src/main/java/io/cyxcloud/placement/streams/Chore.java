@@ -8,9 +8,7 @@ import org.apache.kafka.streams.processor.api.ProcessingContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Work of a task that goes on in steps, by the clock, for as long as there is some. Kafka Streams
- * writes a transaction after every punctuation, whether or not that did anything. For the task's
- * thread.
+ * A wall-clock punctuator that is scheduled only while it has work. This matters because Kafka Streams commits a transaction after every punctuation, even one that did nothing. Confined to the task's thread.
  */
 final class Chore {
     private final ProcessingContext context;
@@ -19,17 +17,18 @@ final class Chore {
     private @Nullable Cancellable ticks;
 
     /**
-     * Makes one that rests.
-     *
-     * @param step is given the clock's time, Unix ms; says whether there may be more to do
-     */
+ * Creates an idle punctuator.
+ * @param step receives the wall-clock time in Unix ms and returns whether more work may remain
+ */
     Chore(ProcessingContext context, Duration every, LongPredicate step) {
         this.context = context;
         this.every = every;
         this.step = step;
     }
 
-    /** There may be something to do. */
+    /**
+ * Schedules the punctuator if it is idle.
+ */
     void wake() {
         if (ticks == null) {
             ticks = context.schedule(every, PunctuationType.WALL_CLOCK_TIME, this::tick);

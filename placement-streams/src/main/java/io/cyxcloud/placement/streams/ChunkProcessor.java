@@ -50,8 +50,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Placements, shard events and stream events of one partition: load, fold, store, forward, publish;
- * and, bit by bit, what has become due.
+ * Folds the placements, shard events and stream events of one chunk partition, forwards the resulting events and publishes the applied offsets. Punctuators run garbage collection and node scans in small steps.
  */
 final class ChunkProcessor
         implements Processor<byte[], byte[], OutKey, byte[]>, GarbageSweep.Outlet, DownNodes.Eye {
@@ -63,7 +62,9 @@ final class ChunkProcessor
     private static final AvroCodec<NodeCommand> COMMAND = AvroCodec.strict(NodeCommand.class);
     private static final Duration SWEEP_TICK = Duration.ofMillis(500);
 
-    /** With some 10 ms a step: a node's chunks at 5,000 a second, beside the writes. */
+    /**
+ * At about 10 ms per step, this scans 5,000 chunks per second alongside regular writes.
+ */
     private static final Duration WALK_TICK = Duration.ofMillis(100);
 
     private static final int WALKED_CHUNKS_PER_STEP_MAX = 500;
@@ -74,7 +75,9 @@ final class ChunkProcessor
      */
     private static final long RETIREMENT_AGE_MAX_MS = Duration.ofHours(1).toMillis();
 
-    /** Source topics; their order is their number in the store's positions. */
+    /**
+ * The source topics. A topic's index in this list is its index in the store's positions.
+ */
     static final List<String> SOURCES =
             List.of(
                     Topics.PLACEMENTS.name(),
@@ -131,7 +134,9 @@ final class ChunkProcessor
         wakeChores();
     }
 
-    /** What is due changes with the rows and with the log's time, which is a row, too. */
+    /**
+ * Schedules the punctuators that have work. Work becomes due only when rows change, since log time is stored in a row too.
+ */
     private void wakeChores() {
         if (tables.mayHaveDue(folded.timeMs())) {
             sweeping.wake();
@@ -141,16 +146,18 @@ final class ChunkProcessor
         }
     }
 
-    /** After the log has lost records, rows may call live data garbage. */
+    /**
+ * Returns whether deletion is suspended. After the log has lost records, live data may look like garbage.
+ */
     private boolean isDeletionHeld() {
         return served.evidence().finding().isPresent();
     }
 
     private boolean sweepOn(long nowMs) {
         if (isDeletionHeld()) {
-            return false; // a reconciliation restarts this task
+            return false; // A reconciliation restarts this task.
         }
-        // a broker's clock that jumped ahead must not end every horizon at once
+        // A broker clock that jumped ahead must not expire every history window at once.
         long logMs = Math.min(folded.timeMs(), nowMs);
         view.open().write(() -> sweep.step(logMs, folded.isCurrent(nowMs)));
         return tables.mayHaveDue(folded.timeMs());
@@ -209,7 +216,7 @@ final class ChunkProcessor
         ChunkNews news = ChunkNews.of(chunk, before, after, down.away());
         tables.put(chunk, news.row());
         for (ChunkEvent event : news.events()) {
-            // a chunk's shards become overdue once
+            // A chunk's shards become overdue only once, so this id is unique.
             String id = "overdue/" + event.getClass().getSimpleName() + "/" + chunk;
             tell(event, context.currentSystemTimeMs(), OutKey.eventId(id));
         }
@@ -241,7 +248,7 @@ final class ChunkProcessor
                         StreamFold.apply(
                                 before == null ? StreamRow.EMPTY : before, ofStream, limits);
                 if (after.phase() != StreamPhase.KEPT && !after.owners().isEmpty()) {
-                    LOG.error("stream {} is needed although it was released", ofStream.stream());
+                    LOG.error("stream {} is referenced although it was released", ofStream.stream());
                 }
                 tables.replace(ofStream.stream(), before, after);
             }
@@ -308,7 +315,9 @@ final class ChunkProcessor
         }
     }
 
-    /** Whether something of an unknown chunk is worth a row. */
+    /**
+ * Returns whether an event for an unknown chunk requires creating a row.
+ */
     private static boolean isNews(ShardEvent event, @Nullable StreamRow stream) {
         boolean kept = stream == null || stream.phase() == StreamPhase.KEPT;
         return switch (event) {
@@ -319,9 +328,8 @@ final class ChunkProcessor
     }
 
     /**
-     * A node's clock may be years behind, and its word may come before the placement: what is kept
-     * too long does no harm, and the placement says how long it really is.
-     */
+ * Returns the time from which an unplaced stream's lease counts. A node's clock may be years behind, and its event may precede the placement. Keeping the stream too long is harmless, and the placement later supplies the real lease.
+ */
     private long sinceMs(long saidMs) {
         return Math.max(saidMs, Math.max(folded.timeMs(), context.currentSystemTimeMs()));
     }
@@ -344,12 +352,14 @@ final class ChunkProcessor
         retireSpare(chunk, news.row());
     }
 
-    /** On a walk: the chunk's health is told when the nodes that are away now change it. */
+    /**
+ * Visits a chunk during a node scan. Emits chunk events if the currently unavailable nodes change the chunk's health.
+ */
     @Override
     public void look(ChunkId chunk, ChunkRow row) {
         retireSpare(chunk, row);
         for (ShardHolder holder : row.holders()) {
-            if (holder.retired() && down.away().stays(holder.node())) { // it may have failed to
+            if (holder.retired() && down.away().stays(holder.node())) { // The earlier deletion may have failed.
                 delete(new ShardId(chunk, holder.index()), holder.node());
             }
         }
@@ -359,7 +369,7 @@ final class ChunkProcessor
         }
         tables.put(chunk, news.row());
         for (ChunkEvent event : news.events()) {
-            // at most once an epoch: what was told then is in the row
+            // Emitted at most once per epoch, because the row records the last emitted health.
             String id = down.epoch() + "/" + event.getClass().getSimpleName() + "/" + chunk;
             tell(
                     event,
@@ -383,10 +393,8 @@ final class ChunkProcessor
     }
 
     /**
-     * Nothing changes before this comes back as an event: there it is in one order with what the
-     * nodes say of their copies, and a shard's last copy stays. Until then it may be told again,
-     * which has no effect.
-     */
+ * Emits ShardRetired for surplus copies. The row changes only when that event is consumed. This orders it with the nodes' own shard events and protects a shard's last copy. Until then the event may be emitted again, which is harmless.
+ */
     private void retireSpare(ChunkId chunk, ChunkRow row) {
         long nowMs = context.currentSystemTimeMs();
         for (ShardHolder copy : ChunkCensus.spare(row, down.away())) {

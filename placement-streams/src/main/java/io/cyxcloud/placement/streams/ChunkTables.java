@@ -20,8 +20,7 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chunks and streams of one partition, which streams are due when, and which are on which node, on
- * {@link Rows}.
+ * Stores the chunks and streams of one partition in {@link Rows}, with stream indexes by due time and by node.
  */
 final class ChunkTables {
     private static final AvroCodec<StreamRow> STREAM = AvroCodec.strict(StreamRow.class);
@@ -29,12 +28,16 @@ final class ChunkTables {
     private static final AvroCodec<WalkRow> WALK = AvroCodec.strict(WalkRow.class);
     private static final AvroCodec<FoldedRow> FOLDED = AvroCodec.strict(FoldedRow.class);
 
-    /** A chunk of a stream with its row. */
+    /**
+ * A chunk's index in its stream, and its row.
+ */
     record Chunk(int index, ChunkRow row) {}
 
     private final Rows rows;
 
-    /** No stream is due before: what was there is gone, and would be passed over at each look. */
+    /**
+ * A lower bound on all due times. Scans start here to avoid skipping the same deleted entries repeatedly.
+ */
     private long dueFromMs;
 
     ChunkTables(Rows rows) {
@@ -45,7 +48,9 @@ final class ChunkTables {
         return rows.find(ChunkView.CHUNK, key(chunk));
     }
 
-    /** Writes the row; one that nobody holds anything of any more is dropped. */
+    /**
+ * Writes the row, or deletes it if the chunk is released and no node holds any of its shards.
+ */
     void put(ChunkId chunk, ChunkRow row) {
         if (row.released() && row.holders().isEmpty()) {
             rows.drop(key(chunk));
@@ -54,7 +59,9 @@ final class ChunkTables {
         }
     }
 
-    /** Chunks of a stream from an index on. */
+    /**
+ * Returns up to {@code countMax} chunks of a stream, starting at index {@code first}.
+ */
     List<Chunk> chunks(StreamId stream, int first, int countMax) {
         List<Chunk> found = new ArrayList<>();
         rows.scan(
@@ -75,7 +82,9 @@ final class ChunkTables {
         return rows.find(STREAM, StoreKeys.stream(stream));
     }
 
-    /** Writes what differs, in the indexes of what is due and of what is where as well. */
+    /**
+ * Writes the changes to a stream's row and updates the due-time and node indexes.
+ */
     void replace(StreamId stream, @Nullable StreamRow before, @Nullable StreamRow after) {
         long dueBefore = before == null ? 0 : before.dueMs();
         long dueAfter = after == null ? 0 : after.dueMs();
@@ -103,12 +112,16 @@ final class ChunkTables {
         }
     }
 
-    /** False when {@link #due} is known to find nothing, or the time is not known: 0. */
+    /**
+ * Returns false if {@link #due} is known to find nothing, or if {@code nowMs} is 0 (unknown).
+ */
     boolean mayHaveDue(long nowMs) {
         return nowMs > 0 && dueFromMs <= nowMs;
     }
 
-    /** Streams that are due at a time, the longest due first. */
+    /**
+ * Returns the streams that are due at {@code nowMs}, most overdue first.
+ */
     List<StreamId> due(long nowMs, int countMax) {
         List<StreamId> due = new ArrayList<>();
         rows.scan(
@@ -127,7 +140,9 @@ final class ChunkTables {
         return due;
     }
 
-    /** Streams of a node from one on, in order of their ids as unsigned numbers. */
+    /**
+ * Returns the streams with shards on a node, starting at {@code first}, in unsigned id order.
+ */
     List<StreamId> held(NodeId node, StreamId first, int countMax) {
         List<StreamId> held = new ArrayList<>();
         rows.scan(
@@ -149,7 +164,9 @@ final class ChunkTables {
         rows.put(DOWN, StoreKeys.nodesDown(), row);
     }
 
-    /** The walks that are not at their end, by node. */
+    /**
+ * Returns the unfinished scans by node.
+ */
     NavigableMap<NodeId, WalkRow> walks() {
         NavigableMap<NodeId, WalkRow> walks = new TreeMap<>();
         Bytes table = StoreKeys.table('w');

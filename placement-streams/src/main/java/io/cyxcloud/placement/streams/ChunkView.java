@@ -17,8 +17,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads of a chunk partition. How far its placements are applied and how far its shard events are
- * is told apart. Thread-safe; each read throws {@link NotServedException} once closed.
+ * Read access to a chunk partition. The applied offsets of placements and of shard events are tracked separately. Thread-safe. Reads throw {@link NotServedException} once the partition is closed.
  */
 public final class ChunkView {
     static final AvroCodec<ChunkRow> CHUNK = AvroCodec.strict(ChunkRow.class);
@@ -31,9 +30,10 @@ public final class ChunkView {
     private final Supplier<NodesAway> away;
 
     /**
-     * @param open as far as placements are applied
-     * @param heard as far as shard events are applied
-     */
+ * Creates a view.
+ * @param open tracks the applied offset of placements
+ * @param heard tracks the applied offset of shard events
+ */
     ChunkView(
             OpenPartition<Void> open,
             OpenPartition<Void> heard,
@@ -53,32 +53,36 @@ public final class ChunkView {
         return open;
     }
 
-    /** How far shard events are applied; for waiting, not for reading. */
+    /**
+ * Returns the tracker for the applied offset of shard events. Use it only for waiting, not for reading.
+ */
     public OpenPartition<Void> heard() {
         return heard;
     }
 
-    /** Takes digests of the rows. */
     public DigestTaker digests() {
         return digests;
     }
 
-    /** Counts chunks. */
+    /**
+ * Returns the counter of this partition's chunks.
+ */
     public RowCounts<List<ChunkCount>> counts() {
         return counts;
     }
 
     /**
-     * What is known of a node's shards, in the order of its inventory.
-     *
-     * @param from the first chunk to look at; null: the very first
-     * @param chunksMax chunks looked at
-     */
+ * Returns the shards recorded for a node, in the order of the node's inventory.
+ * @param from the first chunk to examine, or null to start at the beginning
+ * @param chunksMax the maximum number of chunks to examine
+ */
     public HeldShardsAnswer held(NodeId node, @Nullable ChunkId from, int chunksMax) {
         return open.read(() -> new HeldScan(rows, node, chunksMax).from(from));
     }
 
-    /** Chunks of a stream that are placed and not released, in order of index. */
+    /**
+ * Returns the placed and unreleased chunks of a stream, in index order.
+ */
     public List<ChunkLocation> chunks(StreamId stream, int first, int count) {
         return open.readTogether(() -> {
             NodesAway awayNow = away.get();

@@ -6,8 +6,7 @@ import io.cyxcloud.events.state.ClockRow;
 import io.cyxcloud.placement.core.time.PartitionClock;
 
 /**
- * Stores an object partition's {@link PartitionClock} and keeps its alert current. The time itself
- * is stored with the partition's position. For the task's thread.
+ * Stores an object partition's {@link PartitionClock} and keeps its alert current. The time itself is stored with the partition's position. Confined to the task's thread.
  */
 final class ClockTable {
     private static final AvroCodec<ClockRow> ROW = AvroCodec.strict(ClockRow.class);

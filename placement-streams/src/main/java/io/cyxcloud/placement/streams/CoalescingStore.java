@@ -15,23 +15,22 @@ import org.apache.kafka.streams.state.internals.WrappedStateStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store in which a row that changes again and again (a position, a bucket's size, a chunk whose
- * shards are acknowledged) reaches RocksDB and the changelog twice a transaction: its first value
- * at once, its last before the commit. Deletions go through at once.
- *
- * <p>So the store below always has the right keys, and a scan only has to replace values; and rows
- * that are written once, as most are, leave nothing to do for the commit, which commands wait for.
- *
- * <p>The task's thread writes. Any thread reads, without waiting for it, and gets of each row a
- * value that it had during the call: what is held back is looked at before the store below, and let
- * go of after that has it.
+ * A store that coalesces repeated writes to a key, such as a position, a bucket's size, or a chunk whose shards are being acknowledged. A key reaches RocksDB and the changelog at most twice per transaction: the first value immediately and the last value before the commit. Deletions are written immediately.
+ * 
+ * <p>The underlying store therefore always has the correct keys, and a scan only needs to overlay values. Rows that are written once, as most are, add no work to the commit, which commands wait for.
+ * 
+ * <p>Only the task's thread writes. Any thread may read without locking, and sees for each row a value that it had during the call. This holds because readers check the buffer before the underlying store, and the buffer is cleared only after the underlying store has its values.
  */
 final class CoalescingStore extends WrappedStateStore<KeyValueStore<Bytes, byte[]>, Bytes, byte[]>
         implements BytesStore {
-    /** Of remembered keys and held values; then all is written, commit or not. */
+    /**
+ * The memory limit for tracked keys and buffered values. Exceeding it triggers a flush before the commit.
+ */
     static final int BYTES_MAX = 1 << 20;
 
-    /** What the heap takes for a key beside its bytes. */
+    /**
+ * The heap overhead per key, in addition to its bytes.
+ */
     private static final int ENTRY_BYTES = 100;
 
     private Set<Bytes> written = new HashSet<>();
@@ -73,13 +72,17 @@ final class CoalescingStore extends WrappedStateStore<KeyValueStore<Bytes, byte[
         return before;
     }
 
-    /** Both ends are to be given, in order. */
+    /**
+ * Both bounds are required, and {@code from} must not exceed {@code to}.
+ */
     @Override
     public KeyValueIterator<Bytes, byte[]> range(Bytes from, Bytes to) {
         return new Scan(heldIn(from, to), wrapped().range(from, to));
     }
 
-    /** Both ends are to be given, in order. */
+    /**
+ * Both bounds are required, and {@code from} must not exceed {@code to}.
+ */
     @Override
     public KeyValueIterator<Bytes, byte[]> reverseRange(Bytes from, Bytes to) {
         return new Scan(heldIn(from, to), wrapped().reverseRange(from, to));
@@ -95,7 +98,9 @@ final class CoalescingStore extends WrappedStateStore<KeyValueStore<Bytes, byte[
         return wrapped().approximateNumEntries();
     }
 
-    /** Kafka Streams calls it before each commit, inside the transaction. */
+    /**
+ * Writes the buffered values. Kafka Streams calls this before each commit, inside the transaction.
+ */
     @Override
     public void flushCache() {
         held.forEach(wrapped()::put);
@@ -104,13 +109,15 @@ final class CoalescingStore extends WrappedStateStore<KeyValueStore<Bytes, byte[
 
     @Override
     public void clearCache() {
-        // new ones: what has grown old keeps alive whatever it ever pointed to
+        // Allocate new collections, because one in the old generation keeps everything it referenced alive.
         held = new ConcurrentSkipListMap<>();
         written = new HashSet<>();
         bytes = 0;
     }
 
-    /** What is held now is of a transaction that was given up; the store may be opened again. */
+    /**
+ * Discards the buffered values, which belong to an aborted transaction. The store may be reopened.
+ */
     @Override
     public void close() {
         clearCache();
@@ -146,7 +153,9 @@ final class CoalescingStore extends WrappedStateStore<KeyValueStore<Bytes, byte[
         }
     }
 
-    /** Builds one around each store that another builds. */
+    /**
+ * Wraps each store that another builder creates.
+ */
     record Builder(StoreBuilder<KeyValueStore<Bytes, byte[]>> below)
             implements StoreBuilder<CoalescingStore> {
         @Override
@@ -156,7 +165,7 @@ final class CoalescingStore extends WrappedStateStore<KeyValueStore<Bytes, byte[
 
         @Override
         public Builder withCachingEnabled() {
-            throw new UnsupportedOperationException("it takes the place of the cache");
+            throw new UnsupportedOperationException("CoalescingStore replaces the Kafka Streams cache");
         }
 
         @Override

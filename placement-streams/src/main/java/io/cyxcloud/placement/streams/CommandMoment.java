@@ -1,8 +1,7 @@
 package io.cyxcloud.placement.streams;
 
 /**
- * Where a command stands in its partition's log.
- *
- * @param timeMs the log's time, Unix ms: never less than that of a command before
+ * The log time and offset of a command in its partition.
+ * @param timeMs log time in Unix ms; never less than that of an earlier command
  */
 record CommandMoment(long timeMs, long offset) {}

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.apache.kafka.common.utils.Bytes;
 
-/** Counts rows of chunks, each by the nodes that are away when it is looked at. */
+/**
+ * Counts chunk rows by health. Each row is evaluated against the nodes that are unavailable when it is visited.
+ */
 final class CountedChunks implements RowCounts.Tally<List<ChunkCount>> {
     private final ChunkTally tally = new ChunkTally();
     private final Supplier<NodesAway> away;

@@ -7,9 +7,13 @@ import java.util.List;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** Counts rows of objects by bucket; they come bucket by bucket, as their keys are ordered. */
+/**
+ * Counts object rows per bucket. Key order delivers the rows grouped by bucket.
+ */
 final class CountedObjects implements RowCounts.Tally<List<ObjectCount>> {
-    /** Counted one by one; 40 bytes each in the answer. */
+    /**
+ * The maximum number of buckets that are counted individually. Each takes 40 bytes in the response.
+ */
     static final int BUCKETS_MAX = 1_000;
 
     private final List<ObjectCount> done = new ArrayList<>();

@@ -11,11 +11,12 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes digests of an open partition's rows while it goes on folding, which waits for one short
- * step at a time. Any thread; one digest is taken at a time.
+ * Computes digests of an open partition's rows while the fold continues. The fold is blocked for only one short step at a time. Thread-safe; digests are computed one at a time.
  */
 public final class DigestTaker {
-    /** About a millisecond: a commit waits no longer for it. */
+    /**
+ * About one millisecond of work, which bounds the delay of a commit.
+ */
     private static final int ROWS_PER_STEP = 500;
 
     private final MetadataTable table;
@@ -26,10 +27,9 @@ public final class DigestTaker {
     private final Semaphore one = new Semaphore(1);
 
     /**
-     * Makes one.
-     *
-     * @param sources topics that the partition folds, in the order of their numbers
-     */
+ * Creates a digester.
+ * @param sources the topics that the partition folds, in the order of their position indexes
+ */
     DigestTaker(
             MetadataTable table,
             OpenPartition<?> open,
@@ -44,22 +44,21 @@ public final class DigestTaker {
     }
 
     /**
-     * The digest of the rows as they are at some moment before this returns.
-     *
-     * @param untilNs when to give up, as {@link System#nanoTime} counts
-     * @throws NotServedException when the partition was closed
-     */
+ * Returns the digest of the rows as of one instant during this call.
+ * @param untilNs the deadline, as a {@link System#nanoTime} value
+ * @throws NotServedException if the partition was closed
+ */
     public PartitionDigest take(long untilNs) throws InterruptedException, TimeoutException {
         if (!one.tryAcquire(untilNs - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-            throw new TimeoutException("another digest is being taken");
+            throw new TimeoutException("another digest is being computed");
         }
         try {
             DigestWalk walk = new DigestWalk(digested);
             PartitionDigest taken = null;
-            rows.follow(walk); // it has passed nothing yet
+            rows.follow(walk); // Safe to register here, because the scan has not passed any key yet.
             while (taken == null) {
                 if (System.nanoTime() - untilNs > 0) {
-                    throw new TimeoutException("the digest is not ready in time");
+                    throw new TimeoutException("the digest was not computed in time");
                 }
                 taken = open.readBetween(() -> step(walk));
             }
@@ -70,7 +69,9 @@ public final class DigestTaker {
         }
     }
 
-    /** The digest once the walk is over; null before. */
+    /**
+ * Advances the scan. Returns the digest when the scan is complete, and null before that.
+ */
     private @Nullable PartitionDigest step(DigestWalk walk) {
         if (!walk.step(rows, ROWS_PER_STEP)) {
             return null;

@@ -4,11 +4,9 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One pass over all rows of a store, in steps between which the store goes on changing: a change
- * behind the walk is taken into the sum, one ahead of it is met later. So when the walk ends, the
- * sum is of the rows as they are at that moment.
- *
- * <p>Steps and changes exclude each other; see {@link OpenPartition#readBetween}.
+ * An incremental scan over all rows of a store that keeps changing between steps. Changes behind the cursor are applied to the digest, and changes ahead of it are visited later. The final digest therefore reflects the rows at the instant when the scan ends.
+ * 
+ * <p>Steps and changes are mutually exclusive; see {@link OpenPartition#readBetween}.
  */
 final class DigestWalk {
     private static final Bytes END = Bytes.wrap(new byte[] {(byte) 0xFF});
@@ -22,10 +20,9 @@ final class DigestWalk {
     }
 
     /**
-     * Goes on over some rows.
-     *
-     * @return whether it has come to the end
-     */
+ * Scans up to {@code rowsMax} more rows.
+ * @return whether the scan is complete
+ */
     boolean step(Rows rows, int rowsMax) {
         int[] left = {rowsMax};
         rows.scan(
@@ -42,7 +39,9 @@ final class DigestWalk {
         return left[0] > 0;
     }
 
-    /** Whether the walk has been where this key is, so that a change of its row concerns it. */
+    /**
+ * Returns whether the scan has passed the key, so that a change to its row must update the digest.
+ */
     boolean hasPassed(Bytes key) {
         return key.compareTo(next) < 0;
     }

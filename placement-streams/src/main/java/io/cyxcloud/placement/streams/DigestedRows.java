@@ -3,16 +3,19 @@ package io.cyxcloud.placement.streams;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** What of a store's rows is a function of the log alone. */
+/**
+ * Selects the row content that is a function of the log alone and therefore belongs in a digest.
+ */
 @FunctionalInterface
 interface DigestedRows {
     /**
-     * Everything but the bookkeeping of a running task, and sums of other rows, which older
-     * software did not keep.
-     */
+ * Includes all rows except task bookkeeping and aggregates of other rows, which earlier releases did not store.
+ */
     DigestedRows ALL =
             (key, row) -> StoreKeys.isOfTask(key) || StoreKeys.isStoredSize(key) ? null : row;
 
-    /** What of a row goes into a digest; null when nothing does. Must not look anything up. */
+    /**
+ * Returns the bytes of a row to digest, or null to omit the row. Must not perform lookups.
+ */
     byte @Nullable [] of(Bytes key, byte[] row);
 }

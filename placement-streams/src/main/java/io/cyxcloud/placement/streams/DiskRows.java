@@ -28,18 +28,18 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * A store in a folder of its own, without Kafka Streams around it. What is written is on the disk
- * once it is closed; a process that dies before has to begin again. For one thread.
- *
- * <p>Rows that were read or written last are kept in a map, and go to RocksDB together: a fold
- * looks at few rows often, and a call into RocksDB costs more than the rest of it.
+ * A RocksDB store in its own directory, used without Kafka Streams. Writes are durable only after it is closed, so a process that dies earlier must start again. Not thread-safe.
+ * 
+ * <p>Recently read or written rows are cached in a map and written to RocksDB in batches. A fold accesses a few rows often, and a RocksDB call costs more than the rest of its work.
  */
 public final class DiskRows implements BytesStore {
     private static final long WRITE_BUFFER_BYTES = 16L << 20;
     private static final int FILES_BEFORE_COMPACTION = 8;
     private static final long CACHE_BYTES = 32L << 20;
 
-    /** So few stay in a core's own cache, and are gone before the collector comes. */
+    /**
+ * Small enough for the rows to stay in a core's own cache and to be dropped before the next garbage collection.
+ */
     private static final int RECENT_ROWS_MAX = 2_000;
 
     private static final long RECENT_BYTES_MAX = 16L << 20;
@@ -62,14 +62,13 @@ public final class DiskRows implements BytesStore {
     }
 
     /**
-     * Makes a store.
-     *
-     * @param folder of its own, to be made; its parent is there
-     * @throws IllegalStateException when it is there, or cannot be made
-     */
+ * Creates a store.
+ * @param folder the store's directory; it must not exist, but its parent must
+ * @throws IllegalStateException if the directory exists or cannot be created
+ */
     public DiskRows(Path folder) {
         if (Files.exists(folder)) {
-            throw new IllegalStateException(folder + " is there already");
+            throw new IllegalStateException(folder + " already exists");
         }
         this.name = String.valueOf(folder.getFileName());
         this.options =
@@ -79,7 +78,7 @@ public final class DiskRows implements BytesStore {
                         .setWriteBufferSize(WRITE_BUFFER_BYTES)
                         .setMemtableWholeKeyFiltering(true)
                         .setMemtablePrefixBloomSizeRatio(BoundedRocksDb.BUFFER_FILTER_SHARE)
-                        // all other files are soon written anew
+                        // Files above the bottom level are soon rewritten.
                         .setCompressionType(CompressionType.NO_COMPRESSION)
                         .setBottommostCompressionType(CompressionType.LZ4_COMPRESSION)
                         .setTableFormatConfig(
@@ -93,7 +92,9 @@ public final class DiskRows implements BytesStore {
         }
     }
 
-    /** Writes and deletions so far. */
+    /**
+ * Returns the number of puts and deletes so far.
+ */
     long writes() {
         return writes;
     }
@@ -134,7 +135,7 @@ public final class DiskRows implements BytesStore {
     @Override
     public byte @Nullable [] delete(Bytes key) {
         put(key, null);
-        return null; // nobody here wants it
+        return null; // No caller uses the previous value.
     }
 
     @Override
@@ -149,7 +150,9 @@ public final class DiskRows implements BytesStore {
         return new Range(db.newIterator(), from, to, true);
     }
 
-    /** So that RocksDB has all rows from one key to another. */
+    /**
+ * Ensures that RocksDB has all dirty rows in the key range.
+ */
     private void writeWithin(Bytes from, Bytes to) {
         byte table = from.get().length == 0 ? 0 : from.get()[0];
         boolean ofOneTable =
@@ -181,7 +184,9 @@ public final class DiskRows implements BytesStore {
     @Override
     public void init(StateStoreContext context, StateStore root) {}
 
-    /** Returns when all rows are in files. */
+    /**
+ * Blocks until all rows are in SST files.
+ */
     @Override
     public void flush() {
         write();
@@ -223,12 +228,14 @@ public final class DiskRows implements BytesStore {
         recentBytes += recentRow == null ? 0 : recentRow.length;
         if (recent.size() >= RECENT_ROWS_MAX || recentBytes >= RECENT_BYTES_MAX) {
             write();
-            // to keep a table's keys in order pays only while it is scanned
+            // Keeping a table's dirty keys sorted pays off only while the table is being scanned.
             unwrittenByTable.clear();
         }
     }
 
-    /** In order: RocksDB then looks for a row's place from that of the one before. */
+    /**
+ * Writes the dirty rows in key order, which lets RocksDB start each insert from the previous position.
+ */
     private void write() {
         List<Map.Entry<Bytes, Recent>> fresh =
                 recent.entrySet().stream()
@@ -258,11 +265,15 @@ public final class DiskRows implements BytesStore {
         return new IllegalStateException(e.getMessage(), e);
     }
 
-    /** A row, or null where there is none; fresh when RocksDB does not have it yet. */
-    @SuppressWarnings("ArrayRecordComponent") // is never compared
+    /**
+ * A cached row, which is null if the row does not exist. It is dirty until it is written to RocksDB.
+ */
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     private record Recent(byte @Nullable [] row, boolean fresh) {}
 
-    /** Rows from one key to another, both included, in either direction. */
+    /**
+ * Iterates over an inclusive key range in either direction.
+ */
     private static final class Range implements KeyValueIterator<Bytes, byte[]> {
         private final RocksIterator rows;
         private final Bytes from;

@@ -21,42 +21,42 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes whose shards do not count or leave, as one chunk partition was told, and the walks over
- * what they hold.
- *
- * <p>A node that goes down, comes back or begins to drain has each chunk that names it looked at,
- * in order of stream and chunk, bounded steps at a time. Its row keeps how far the walk is, so that
- * it goes on after a restart. The clock only says when to go on: what a look finds follows from the
- * chunk's row and the nodes that are away by then, and once all walks have ended the rows are the
- * same wherever they paused. A chunk that is placed or acknowledged meanwhile is judged by the same
- * nodes, so a walk need not see it.
- *
- * <p>What a draining node holds is walked again and again, and counted: what of it is needed at the
- * end of a walk, was on this node alone when the walk saw it.
- *
- * <p>For the task's thread; {@link #away} for any.
+ * Tracks the down and draining nodes as one chunk partition knows them, and scans the chunks that those nodes hold.
+ * 
+ * <p>When a node goes down, returns or starts draining, every chunk that names it is visited in stream and chunk order, in bounded steps. The scan position is stored, so a scan resumes after a restart. The wall clock only schedules the steps. The result of a visit depends on the chunk's row and the nodes unavailable at that time, so the rows after all scans end do not depend on where the scans paused. A chunk that is placed or acknowledged during a scan is evaluated against the same nodes, so the scan may miss it safely.
+ * 
+ * <p>The chunks of a draining node are scanned repeatedly. Each scan counts the shards that existed only on that node when they were visited.
+ * 
+ * <p>Confined to the task's thread, except for {@link #away}.
  */
 final class DownNodes {
     private static final int STREAMS_PER_LOOK_MAX = 100;
 
-    /** From the end of all walks to the next count of the draining nodes: some two seconds. */
+    /**
+ * The pause between the end of all scans and the next count of draining nodes, about two seconds.
+ */
     private static final int STEPS_BETWEEN_COUNTS = 20;
 
-    /** What is done on walks. */
+    /**
+ * Receives the results of scans.
+ */
     interface Eye {
-        /** Looks at a chunk, and tells what is new. */
+        /**
+ * Re-evaluates a chunk and emits any changes.
+ */
         void look(ChunkId chunk, ChunkRow row);
 
         /**
-         * Takes the count of a whole walk over what a draining node holds.
-         *
-         * @param shardCount shards that no node which stays holds as well
-         * @param bytes of these
-         */
+ * Receives the result of a complete scan of a draining node.
+ * @param shardCount the number of shards without a copy on a remaining node
+ * @param bytes the total size of those shards
+ */
         void counted(NodeId node, long shardCount, long bytes);
     }
 
-    /** Of a walk that began at the start and goes on. */
+    /**
+ * The running count of a scan that started at the first stream.
+ */
     private static final class Count {
         long shardCount;
         long bytes;
@@ -83,17 +83,23 @@ final class DownNodes {
         return away;
     }
 
-    /** Of the cluster map that the nodes are known from; 0 before the first word. */
+    /**
+ * Returns the cluster map epoch of the latest NodesDown event, or 0 before the first.
+ */
     long epoch() {
         return row.epoch();
     }
 
-    /** Whether steps are to be taken: a walk is under way, or a node drains. */
+    /**
+ * Returns whether a scan is in progress or a node is draining.
+ */
     boolean hasWalks() {
         return !walks.isEmpty() || !away.leaving().isEmpty();
     }
 
-    /** Takes the newest word; each node that changed is walked from the start. */
+    /**
+ * Applies a NodesDown event unless it is outdated, and restarts the scan of every node whose state changed.
+ */
     void apply(NodesDown said) {
         if (said.epoch() <= row.epoch()) {
             return;
@@ -102,7 +108,7 @@ final class DownNodes {
         row = new DownRow(said.epoch(), said.nodes(), said.leaving());
         away = away(row);
         tables.putDown(row);
-        counts.clear(); // of walks that went by the word before
+        counts.clear(); // Running counts are based on the previous event.
         Set<NodeId> named = new HashSet<>(before.down());
         named.addAll(before.leaving());
         named.addAll(said.nodes());
@@ -117,10 +123,9 @@ final class DownNodes {
     }
 
     /**
-     * Takes one step of the walks.
-     *
-     * @param nowMs the log's time; 0 when it is not known
-     */
+ * Advances the scans by one step.
+ * @param nowMs log time, or 0 if unknown
+ */
     void step(Eye eye, long nowMs) {
         if (walks.isEmpty() && --stepsToCount <= 0) {
             stepsToCount = STEPS_BETWEEN_COUNTS;
@@ -170,7 +175,9 @@ final class DownNodes {
         }
     }
 
-    /** Looks at a stream's chunks as far as the budget goes; returns where to go on. */
+    /**
+ * Visits a stream's chunks within the step's budget, and returns the chunk index at which to resume.
+ */
     private int look(NodeId node, StreamId stream, int first, Eye eye) {
         int countMax = budget;
         Count count = counts.get(node);
@@ -195,7 +202,9 @@ final class DownNodes {
         }
     }
 
-    /** Whether a walk is over a node that is an ordinary member again. */
+    /**
+ * Returns whether the node is neither down nor draining.
+ */
     private boolean isBack(NodeId node) {
         return !away.down().contains(node) && !away.leaving().contains(node);
     }

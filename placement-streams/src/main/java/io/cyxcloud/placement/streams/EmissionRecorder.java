@@ -10,9 +10,7 @@ import org.apache.kafka.streams.processor.api.Record;
 import org.apache.kafka.streams.state.KeyValueStore;
 
 /**
- * Forwards a fold's events to their sink, and stores the offset of the last command that had any.
- * When the task next opens, the log monitor checks that the event topic still has these events. For
- * the task's thread.
+ * Forwards a fold's events to their sink, and stores the offset of the last command that produced any. When the task next opens, the log monitor checks that the event topic still has these events. Confined to the task's thread.
  */
 final class EmissionRecorder extends ContextualProcessor<OutKey, byte[], OutKey, byte[]> {
     private final Topic<?> events;

@@ -5,13 +5,11 @@ import io.cyxcloud.placement.core.membership.MembershipLimits;
 import java.util.function.IntConsumer;
 
 /**
- * What the topology is configured by.
- *
- * @param objectPartitionCount partitions of the object commands
- * @param chunkPartitionCount partitions of the placements
- * @param sendTime appends a {@code NoteTime} to the commands of an object partition that nobody
- *     writes to; must not block for long
- * @param told asked by tasks whose store is new
+ * The configuration of the topology.
+ * @param objectPartitionCount the number of partitions of the object command topic
+ * @param chunkPartitionCount the number of partitions of the placement topic
+ * @param sendTime appends a {@code NoteTime} command to an idle object partition; must not block for long
+ * @param told queried by tasks that start with an empty store
  */
 public record FoldLimits(
         MembershipLimits membership,
@@ -20,7 +18,9 @@ public record FoldLimits(
         int chunkPartitionCount,
         IntConsumer sendTime,
         LastTold told) {
-    /** Of a log that has nothing from before. */
+    /**
+ * Creates the configuration for a log without previously emitted events.
+ */
     public FoldLimits(
             MembershipLimits membership,
             GarbageLimits garbage,

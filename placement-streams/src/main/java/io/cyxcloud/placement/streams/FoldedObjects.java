@@ -5,8 +5,7 @@ import io.cyxcloud.events.state.FoldedRow;
 import io.cyxcloud.placement.core.time.PartitionClock;
 
 /**
- * How far the object partitions say they are, as one chunk partition knows it. For the task's
- * thread.
+ * The watermarks of all object partitions as seen by one chunk partition. Confined to the task's thread.
  */
 final class FoldedObjects {
     private final ChunkTables tables;
@@ -18,7 +17,9 @@ final class FoldedObjects {
         load();
     }
 
-    /** Every reference older than this is folded here, of every partition; 0: not known. */
+    /**
+ * Returns the lowest watermark, or 0 if unknown. All older references from every object partition have been folded here.
+ */
     long timeMs() {
         return timeMs;
     }
@@ -30,7 +31,7 @@ final class FoldedObjects {
      */
     boolean isCurrent(long nowMs) {
         if (nowMs == Long.MAX_VALUE) {
-            return true; // an offline replay has no clock, and deletes no shard
+            return true; // An offline replay has no clock and deletes no shards.
         }
         return PartitionClock.agree(nowMs, timeMs) && PartitionClock.agree(nowMs, highestMs);
     }

@@ -26,23 +26,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at the streams of one partition that are due, in bounded steps, and tells what follows: a
- * delete command a node and step, not one a shard. The clock only says when to go on; what is due
- * is decided by the log's time. For the task's thread.
+ * Processes the due streams of one partition in bounded steps and emits the resulting events. Shard deletions are batched into one command per node and step. The wall clock only schedules the steps; log time determines which streams are due. Confined to the task's thread.
  */
 final class GarbageSweep {
-    /** A step takes some 10 ms; more would hold up the acknowledgements of writes. */
+    /**
+ * Keeps a step at about 10 ms. A longer step would delay write acknowledgements.
+ */
     static final int CHUNKS_PER_STEP_MAX = 500;
 
     private static final int STREAMS_PER_STEP_MAX = 200;
     private static final Logger LOG = LoggerFactory.getLogger(GarbageSweep.class);
 
-    /** Where to tell what follows. */
+    /**
+ * Receives the sweep's events and commands.
+ */
     interface Outlet {
-        /** An event of a chunk that happens once. */
+        /**
+ * Emits a chunk event that occurs only once.
+ */
         void tell(ChunkEvent event);
 
-        /** Stores a chunk's row, and tells what is new of its health. */
+        /**
+ * Stores a chunk's row and emits any change in its health.
+ */
         void become(ChunkId chunk, ChunkRow before, ChunkRow after);
 
         void tell(DeleteShards command);
@@ -61,12 +67,10 @@ final class GarbageSweep {
     }
 
     /**
-     * Takes one step.
-     *
-     * @param nowMs the log's time; 0 when it is not known
-     * @param leasesAreFinal whether a stream whose lease has ended can no longer get a reference;
-     *     if false, its deletion is postponed
-     */
+ * Runs one step.
+ * @param nowMs log time, or 0 if unknown
+ * @param leasesAreFinal whether a stream whose lease has ended can no longer get a reference; if false, its deletion is postponed
+ */
     void step(long nowMs, boolean leasesAreFinal) {
         if (nowMs <= 0) {
             return;
@@ -99,10 +103,8 @@ final class GarbageSweep {
     }
 
     /**
-     * A committed chunk without its quorum in the log is an alarm; of shards that were never
-     * acknowledged it is told that they are missing. Returns when to check again, because there are
-     * chunks whose shards may still be on their way.
-     */
+ * Checks the chunks of a committed stream. Emits QuorumMissing for chunks without a quorum in the log, and marks shards that were never acknowledged as missing. Returns when to check again, because some shards may still be in flight.
+ */
     private long check(StreamId stream, StreamRow row, long nowMs) {
         long againMs = 0;
         int expected = 0;
@@ -129,7 +131,9 @@ final class GarbageSweep {
         return againMs;
     }
 
-    /** Returns when its shards had time enough. */
+    /**
+ * Checks one chunk. Returns the time at which its shards become overdue, or 0 if no further check is needed.
+ */
     private long check(StreamId stream, ChunkTables.Chunk chunk, long nowMs) {
         ChunkId id = new ChunkId(stream, chunk.index());
         ChunkRow before = chunk.row();
@@ -154,7 +158,7 @@ final class GarbageSweep {
 
     private void alarm(ChunkId chunk, int storedCount) {
         LOG.error(
-                "chunk {} is committed, but the log has {} acknowledged shards of it",
+                "chunk {} is committed, but only {} of its shards are acknowledged in the log",
                 chunk,
                 storedCount);
         outlet.tell(new QuorumMissing(chunk, storedCount));

@@ -89,7 +89,7 @@ final class GuardedProcessor implements Processor<byte[], byte[], OutKey, byte[]
         boolean isNew = follows(source, read);
         if (stopped) {
             OpenPartition<?> open = served.open(table, at.partition());
-            open.publish(Math.max(open.applied(), at.offset()), null); // releases waiting reads
+            open.publish(Math.max(open.applied(), at.offset()), null); // Releases waiting reads.
         } else if (isNew) {
             fold.process(record);
             source.anchor = read;

@@ -15,8 +15,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page of what a chunk partition says of one node's shards, through the index of what is on which
- * node. Reads each chunk's row as it is then; for one thread.
+ * Reads one page of the shards that a chunk partition records for a node, using the index of streams by node. The page is not a snapshot: each chunk's row is read as it is visited. Not thread-safe.
  */
 final class HeldScan {
     private static final StreamId FIRST_STREAM = new StreamId(new UUID(0, 0));
@@ -34,7 +33,7 @@ final class HeldScan {
 
     HeldShardsAnswer from(@Nullable ChunkId first) {
         StreamId firstStream = first == null ? FIRST_STREAM : first.stream();
-        // one more than there is room for: where the next page begins
+        // One extra stream gives the start of the next page.
         for (StreamId stream : tables.held(node, firstStream, chunksLeft + 1)) {
             ChunkId begin =
                     first != null && stream.equals(first.stream()) ? first : new ChunkId(stream, 0);
@@ -46,7 +45,9 @@ final class HeldScan {
         return new HeldShardsAnswer(shards, null);
     }
 
-    /** Returns the first chunk of the stream that there is no room for; null when all are taken. */
+    /**
+ * Collects a stream's chunks. Returns the first chunk that does not fit in the page, or null if all fit.
+ */
     private @Nullable ChunkId take(ChunkId first) {
         if (chunksLeft == 0) {
             return first;
@@ -54,7 +55,7 @@ final class HeldScan {
         List<ChunkTables.Chunk> chunks =
                 tables.chunks(first.stream(), first.index(), chunksLeft + 1);
         if (chunks.isEmpty()) {
-            chunksLeft--; // a stream whose rows went counts too, or a page would look at any number
+            chunksLeft--; // A stream without chunk rows counts too, so that the work per page stays bounded.
         }
         for (ChunkTables.Chunk chunk : chunks) {
             ChunkId id = new ChunkId(first.stream(), chunk.index());

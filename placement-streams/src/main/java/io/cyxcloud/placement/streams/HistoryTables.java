@@ -11,15 +11,17 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was current in one partition and is no longer, on {@link Rows}: each row with the time since
- * when it was (in the row) and until when (in its key), in the log's time. Written and purged by
- * the task's thread, as commands are applied, so that it is a function of the log.
+ * Stores the formerly current rows of one partition in {@link Rows}. Each row holds the log time at which it became current, and its key holds the log time at which it was superseded. The task's thread writes and purges history while it applies commands, so the history is a function of the log.
  */
 final class HistoryTables {
-    /** Of what is superseded by one command at most two rows: several times as many may go. */
+    /**
+ * A command supersedes at most two rows, so purging this many per command keeps up.
+ */
     static final int PURGED_PER_COMMAND_MAX = 32;
 
-    /** Where nobody writes, time itself has the past go. */
+    /**
+ * The purge limit for an idle tick, which is the only command that an idle partition gets.
+ */
     static final int PURGED_PER_TIME_MAX = 5_000;
 
     private static final long UNKNOWN = -1;
@@ -32,7 +34,9 @@ final class HistoryTables {
         this.rows = rows;
     }
 
-    /** The row was current until this command; one that was for no time at all is left out. */
+    /**
+ * Archives a row that this command supersedes. A row that was current for zero time is omitted.
+ */
     void keep(BucketId bucket, String key, ObjectRow row, CommandMoment until) {
         if (row.sinceMs() < until.timeMs()) {
             Bytes at = StoreKeys.history(bucket, key, until.timeMs(), until.offset());
@@ -41,7 +45,9 @@ final class HistoryTables {
         }
     }
 
-    /** The sealed bytes of a version that this command ends. */
+    /**
+ * Archives the inline ciphertext of a version that this command removes.
+ */
     void keepBytes(
             BucketId bucket, String key, VersionId version, byte[] sealed, CommandMoment until) {
         Bytes at = StoreKeys.pastBytes(bucket, key, version);
@@ -49,7 +55,9 @@ final class HistoryTables {
         remember(at, until);
     }
 
-    /** What was current at a time, if it is no longer; without an inline body's bytes. */
+    /**
+ * Returns the superseded row that was current at {@code timeMs}, without inline bytes, or null.
+ */
     @Nullable ObjectRow find(BucketId bucket, String key, long timeMs) {
         ObjectRow[] found = {null};
         rows.scan(
@@ -63,9 +71,8 @@ final class HistoryTables {
     }
 
     /**
-     * The version of {@code past}, which was current at {@code timeMs} (Unix ms), as it was just
-     * before it was overwritten or deleted. Reads one row per change of that version.
-     */
+ * Returns the version of {@code past}, which was current at {@code timeMs} (Unix ms), as it was just before it was overwritten or deleted. Reads one row per change of that version.
+ */
     ObjectRow lastState(BucketId bucket, String key, ObjectRow past, long timeMs) {
         ObjectRow[] last = {past};
         rows.scan(
@@ -86,7 +93,9 @@ final class HistoryTables {
         return rows.findBytes(StoreKeys.pastBytes(bucket, key, version));
     }
 
-    /** Everything of a key, the oldest first; without inline bodies' bytes. */
+    /**
+ * Returns up to {@code rowsMax} history rows of a key, oldest first, without inline bytes.
+ */
     List<ObjectRow> rows(BucketId bucket, String key, int rowsMax) {
         Bytes from = StoreKeys.historyOfKey(bucket, key);
         List<ObjectRow> found = new ArrayList<>();
@@ -101,9 +110,8 @@ final class HistoryTables {
     }
 
     /**
-     * Drops versions of a key. That something was erased is written first, and stays: whoever finds
-     * nothing knows why. What marks the rows to be forgotten goes when they would have been.
-     */
+ * Erases versions of a key. The erasure time is written first and kept, so that a reader that finds no row can report why. The rows' purge index entries remain until their regular purge time.
+ */
     void erase(BucketId bucket, String key, Set<VersionId> versions, long atMs) {
         rows.putBytes(
                 StoreKeys.erased(bucket, key),
@@ -123,18 +131,17 @@ final class HistoryTables {
         versions.forEach(version -> rows.drop(StoreKeys.pastBytes(bucket, key, version)));
     }
 
-    /** When something of the key was erased last, by the log's time, Unix ms; 0 for never. */
+    /**
+ * Returns the log time of the key's latest erasure in Unix ms, or 0 if there was none.
+ */
     long erasedMs(BucketId bucket, String key) {
         byte[] atMs = rows.findBytes(StoreKeys.erased(bucket, key));
         return atMs == null ? 0 : ByteBuffer.wrap(atMs).getLong();
     }
 
     /**
-     * Forgets some of what was superseded before a time, the oldest first. It begins at the oldest
-     * row there is: before that lie the traces of what was forgotten, which a scan would wade
-     * through. Before when it forgets is written first, so that whoever looks at that after a read
-     * knows whether the read missed a row.
-     */
+ * Purges up to {@code rowsMax} rows that were superseded before the cutoff, oldest first. The scan starts at the oldest live row to skip the tombstones of earlier purges. The cutoff is written before rows are deleted, so a reader that checks it after a read can detect a missed row.
+ */
     void purge(long horizonStartMs, int rowsMax) {
         long beforeMs = Math.max(horizonStartMs, trimmedBeforeMs());
         if (oldestMs >= beforeMs) {
@@ -153,7 +160,7 @@ final class HistoryTables {
                     }
                     return due.add(key);
                 });
-        // a shorter horizon that was in force for a while has had streams deleted for good
+        // The cutoff never decreases, because a temporarily shorter window has deleted streams permanently.
         if (!due.isEmpty() && beforeMs > wholeFromMs()) {
             rows.putBytes(
                     StoreKeys.purgedBefore(),
@@ -167,10 +174,8 @@ final class HistoryTables {
     }
 
     /**
-     * Since when nothing is missing, in the log's time, Unix ms; 0 when nothing was ever forgotten.
-     * A shorter horizon than that of today may have been in force; the streams of what was released
-     * before are gone with it.
-     */
+ * Returns the log time from which the history is complete in Unix ms, or 0 if nothing was ever purged. It may be later than the configured window implies, because a shorter window may have deleted streams earlier.
+ */
     long wholeFromMs() {
         return Math.max(time(StoreKeys.purgedBefore()), time(StoreKeys.trimmedBefore()));
     }
@@ -185,7 +190,9 @@ final class HistoryTables {
         }
     }
 
-    /** The latest cutoff of any trim, Unix ms; 0 if there was none. For the task's thread. */
+    /**
+ * Returns the latest cutoff of any trim in Unix ms, or 0 if there was none. Call it only from the task's thread.
+ */
     long trimmedBeforeMs() {
         if (trimmedMs == UNKNOWN) {
             trimmedMs = time(StoreKeys.trimmedBefore());

@@ -19,7 +19,9 @@ import org.apache.kafka.streams.processor.api.Record;
 import org.apache.kafka.streams.processor.api.RecordMetadata;
 import org.apache.kafka.streams.state.KeyValueStore;
 
-/** Identity commands: load, decide, fold, store, forward, publish. */
+/**
+ * Processes identity commands: loads the state, decides, folds and stores the events, forwards them, and publishes the reply.
+ */
 final class IdentityProcessor implements Processor<byte[], byte[], OutKey, byte[]> {
     private static final RecordDecoder<IdentityCommand> COMMAND =
             RecordDecoder.strict(Topics.IDENTITY_COMMANDS);
@@ -95,6 +97,6 @@ final class IdentityProcessor implements Processor<byte[], byte[], OutKey, byte[
 
     private IdentityReply passOver(RecordMetadata at) {
         view.open().write(() -> rows.putPosition(0, at.offset()));
-        return new IdentityRejected(IdentityRejection.INVALID_INPUT, "not readable");
+        return new IdentityRejected(IdentityRejection.INVALID_INPUT, "the command cannot be decoded");
     }
 }

@@ -40,12 +40,12 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Users, whose each access key is, policies, groups and roles, and how the last commands were
- * decided, on {@link Rows}. The latter are kept by their offset, so that a retry finds its reply
- * and the table stays small.
+ * Stores users, access key owners, policies, groups, roles and recent decisions in {@link Rows}. Decisions let a retry get its original reply. They expire by offset, which keeps the table small.
  */
 final class IdentityTables {
-    /** Offsets for which a decision is kept: a sender that retries does so within seconds. */
+    /**
+ * The number of offsets for which a decision is retained. Senders retry within seconds.
+ */
     static final int DECIDED_OFFSETS_MAX = 1_000;
 
     private static final AvroCodec<UserRow> USER = AvroCodec.strict(UserRow.class);
@@ -61,7 +61,9 @@ final class IdentityTables {
         this.rows = rows;
     }
 
-    /** What must be known to decide a command. */
+    /**
+ * Loads the state needed to decide a command about a user or an access key.
+ */
     IdentityState load(IdentityCommand.OfUser command) {
         IdentityReply decided = decided(command.commandId());
         return switch (command) {
@@ -89,7 +91,9 @@ final class IdentityTables {
         };
     }
 
-    /** What must be known to decide a command about policies, groups or roles. */
+    /**
+ * Loads the state needed to decide a command about a policy, group or role.
+ */
     EntityState load(IdentityCommand.OfEntity command) {
         IdentityReply decided = decided(command.commandId());
         EntityRow row = present(command.entity());
@@ -115,14 +119,18 @@ final class IdentityTables {
         return new EntityState(decided, row, entity(other) != null, 0, false);
     }
 
-    /** A user is there although nothing but keys may be written of it. */
+    /**
+ * Returns the entity's row, or a bare row for an existing user without policies or groups.
+ */
     private @Nullable EntityRow present(Entity entity) {
         EntityRow row = entity(entity);
         UserRow user = row == null && entity.kind() == EntityKind.USER ? user(entity.name()) : null;
         return user == null ? row : EntityRow.of(entity, user.ownerId(), "", "", user.createdMs());
     }
 
-    /** Whether a group has members, or a managed policy is attached. */
+    /**
+ * Returns whether a group has members or a managed policy is attached.
+ */
     private boolean isUsed(Entity entity) {
         boolean[] used = {false};
         Bytes table = StoreKeys.table(StoreKeys.ENTITIES);
@@ -154,7 +162,9 @@ final class IdentityTables {
         return count[0];
     }
 
-    /** What is written of one kind, by name, from a name on. */
+    /**
+ * Returns up to {@code countMax} entities of one kind, sorted by name and starting at {@code from}.
+ */
     List<EntityRow> entities(Entity from, int countMax) {
         List<EntityRow> found = new ArrayList<>();
         rows.scan(
@@ -167,14 +177,18 @@ final class IdentityTables {
         return found;
     }
 
-    /** All users, by name. */
+    /**
+ * Returns all users, sorted by name.
+ */
     List<UserRow> users() {
         List<UserRow> users = new ArrayList<>();
         rows.scan(USERS, StoreKeys.after(USERS), (_, row) -> users.add(USER.decode(row)));
         return users;
     }
 
-    /** The reply to a recent command. */
+    /**
+ * Returns the reply to a recent command, or null if it is unknown.
+ */
     @Nullable IdentityReply decided(CommandId command) {
         DecisionRow row = rows.find(DECIDED, StoreKeys.decided(command));
         return row == null ? null : row.reply();
@@ -189,7 +203,9 @@ final class IdentityTables {
         }
     }
 
-    /** Folds an event into the row of its user, and into that of its access key. */
+    /**
+ * Folds an event into the rows of its user and its access key.
+ */
     private void store(IdentityEvent.OfUser event) {
         String name = IdentityFold.user(event);
         Bytes key = StoreKeys.user(name);
@@ -206,7 +222,9 @@ final class IdentityTables {
         }
     }
 
-    /** Keeps a decision, for a while; a retry's is kept already, and no longer for it. */
+    /**
+ * Records a decision and purges expired ones. A retry does not extend the retention of the original decision.
+ */
     void remember(long offset, CommandId command, IdentityReply reply) {
         Bytes key = StoreKeys.decided(command);
         if (rows.find(DECIDED, key) == null) {

@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads of the identity partition. Thread-safe; each throws {@link NotServedException} once closed.
+ * Read access to the identity partition. Thread-safe. Reads throw {@link NotServedException} once the partition is closed.
  */
 public final class IdentityView {
     private final OpenPartition<IdentityReply> open;
@@ -34,26 +34,28 @@ public final class IdentityView {
         return open;
     }
 
-    /** Takes digests of the rows. */
     public DigestTaker digests() {
         return digests;
     }
 
-    /** All users, by name. */
+    /**
+ * Returns all users, sorted by name.
+ */
     public List<UserRow> users() {
         return open.read(tables::users);
     }
 
     /**
-     * What is written of one kind, by name.
-     *
-     * @param from where to begin, there or not
-     */
+ * Returns entities of one kind, sorted by name.
+ * @param from the first entity to return; it need not exist
+ */
     public List<EntityRow> entities(Entity from, int countMax) {
         return open.read(() -> tables.entities(from, countMax));
     }
 
-    /** The reply to a recent command. */
+    /**
+ * Returns the reply to a recent command, or null if it is unknown.
+ */
     public @Nullable IdentityReply decided(CommandId command) {
         return open.read(() -> tables.decided(command));
     }

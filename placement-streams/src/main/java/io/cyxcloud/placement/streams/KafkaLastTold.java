@@ -16,12 +16,14 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Reads the last committed record of a partition. Each question opens a connection. Thread-safe.
+ * Finds emitted offsets by reading the last committed record of a partition. Each call opens a connection. Thread-safe.
  */
 public final class KafkaLastTold implements LastTold {
     private static final Duration POLL_MAX = Duration.ofMillis(500);
 
-    /** Offsets looked at first; behind the last record there are marks of transactions. */
+    /**
+ * The number of offsets read initially. Transaction markers follow the last record.
+ */
     private static final long LOOKED_BACK = 64;
 
     private static final RecordDecoder<ClusterMap> MAP = RecordDecoder.strict(Topics.CLUSTER_MAP);

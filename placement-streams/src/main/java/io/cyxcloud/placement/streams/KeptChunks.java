@@ -8,11 +8,7 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What of the chunk rows is a function of the log alone: placed chunks and the streams that are
- * kept. How far the sweep over what is due and the walks over what nodes hold have come, found
- * overdue and told, is left out, because a clock says when they go on; so are streams of which no
- * placement is known, because a clock says how long they are kept; and so are positions, which a
- * digest names beside: those of events change when the log moves to other brokers.
+ * Selects the content of a chunk store that is a function of the log alone: placed chunks and retained streams. It omits: <ul> <li>the progress and results of garbage sweeps and node scans, which the wall clock schedules; <li>streams without a known placement, whose lifetime depends on the wall clock; <li>positions, which a digest lists separately, because event offsets change when the log moves to other brokers. </ul>
  */
 final class KeptChunks implements DigestedRows {
     private static final AvroCodec<StreamRow> STREAM = AvroCodec.strict(StreamRow.class);

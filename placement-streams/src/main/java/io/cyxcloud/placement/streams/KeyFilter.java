@@ -5,15 +5,13 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Remembers which keys may have been put: a Bloom filter of four bits a key in one cache line
- * (Putze, Sanders, Singler: Cache-, Hash- and Space-Efficient Bloom Filters, 2007). Up to ten
- * million keys it is wrong about few, with more it says "maybe" more often. For one thread.
+ * A blocked Bloom filter that sets four bits per key within one cache line (Putze, Sanders, Singler: Cache-, Hash- and Space-Efficient Bloom Filters, 2007). False positives are rare up to ten million keys and increase beyond that. Not thread-safe.
  */
 final class KeyFilter {
     private static final int WORDS = 1 << 21; // 16 MiB
     private static final int WORDS_PER_LINE = 8;
     private static final int PROBES = 4;
-    private static final int BITS_OF_PROBE = 9; // of the 512 in a line
+    private static final int BITS_OF_PROBE = 9; // Selects one of the 512 bits in a line.
     private static final VarHandle WORD =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
@@ -28,7 +26,9 @@ final class KeyFilter {
         }
     }
 
-    /** Whether the key may have been added; false is certain. */
+    /**
+ * Returns false only if the key was never added.
+ */
     boolean mayHave(byte[] key) {
         long hash = hash(key);
         int line = line(hash);
@@ -49,7 +49,9 @@ final class KeyFilter {
         return (int) (hash >>> (probe * BITS_OF_PROBE)) & ((1 << BITS_OF_PROBE) - 1);
     }
 
-    /** Eight bytes at a time; each step folds the high bits down, as keys differ in few bytes. */
+    /**
+ * Hashes eight bytes at a time. Each step mixes the high bits down, because keys differ in few bytes.
+ */
     private static long hash(byte[] key) {
         long hash = key.length;
         int at = 0;

@@ -4,11 +4,12 @@ import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.value.ClusterMap;
 
 /**
- * What the log has of the tasks' own words. A task that finds its store empty goes on from there:
- * the log may have been imported into new brokers, without the stores' changelogs. Blocking.
+ * Looks up the records that tasks have already emitted to the log. A task with an empty store continues from there, because the log may have been imported into new brokers without the changelogs. All methods block.
  */
 public interface LastTold {
-    /** Of a new cluster. */
+    /**
+ * For a new cluster, in which nothing has been emitted.
+ */
     LastTold NOTHING =
             new LastTold() {
                 @Override
@@ -22,15 +23,15 @@ public interface LastTold {
                 }
             };
 
-    /** The newest map there is. */
+    /**
+ * Returns the latest published cluster map.
+ */
     ClusterMap clusterMap();
 
     /**
-     * The command that the last event of a partition follows from: all that follows from it, and
-     * from those before it, is told.
-     *
-     * @return its offset; -1 when there is no event
-     */
+ * Finds the command that produced the last event of a partition. All events of that command and of earlier commands have been emitted.
+ * @return the command's offset, or -1 if the partition has no events
+ */
     long source(Topic<?> events, int partition);
 
     /** Returns the command that the last event of a partition was derived from. */
@@ -39,14 +40,15 @@ public interface LastTold {
     }
 
     /**
-     * The command that an event was derived from.
-     *
-     * @param timestampMs of its record, Unix ms
-     */
+ * The command that an event was derived from.
+ * @param timestampMs the timestamp of the command's record, Unix ms
+ */
     record Origin(long offset, long timestampMs) {
         static final Origin NONE = new Origin(-1, 0);
 
-        /** Whether a command precedes this one or is this one. A reused offset has a later time. */
+        /**
+ * Returns whether the given command is this one or precedes it. A reused offset has a later timestamp.
+ */
         boolean covers(long commandOffset, long commandTimestampMs) {
             return commandOffset <= offset && commandTimestampMs <= timestampMs;
         }

@@ -23,42 +23,47 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One walk over what a partition has of buckets with a lifecycle, in bounded steps while the
- * partition goes on folding. It finds what seems to be due, and gives the commands that have it
- * decided; it may be wrong, as rows change while it walks. For one thread.
+ * One scan over a partition's buckets that have a lifecycle configuration, in bounded steps while the fold continues. It returns expiration commands for items that appear due. Rows change during the scan, so the decider makes the final decision. Not thread-safe.
  */
 public final class LifecycleWalk {
-    /** About two milliseconds: a close waits no longer for it. */
+    /**
+ * About two milliseconds of work, which bounds how long closing the partition waits.
+ */
     private static final int ROWS_PER_STEP = 500;
 
-    /** What a range costs, or the look for a bucket, in rows. */
+    /**
+ * The cost, in rows, of opening a range or finding the next bucket.
+ */
     private static final int RANGE_ROWS = 5;
 
-    /** Decided within some ten milliseconds, in which writes wait. */
+    /**
+ * Deciding this many commands delays writes by about ten milliseconds.
+ */
     static final int DUE_PER_STEP_MAX = 100;
 
     /**
-     * What a step found.
-     *
-     * @param due commands for this partition
-     * @param ended whether the walk is over
-     */
+ * The result of one step.
+ * @param due the expiration commands for this partition
+ * @param ended whether the scan is complete
+ */
     public record Step(List<ForKey> due, boolean ended) {}
 
-    /** Rows that are left to be looked at, and what looks at them. */
+    /**
+ * A key range that remains to be scanned, and its visitor.
+ */
     private record Range(Bytes from, Bytes end, Look look) {}
 
     private interface Look {
-        /** Adds a command if there is to be one. */
+        /**
+ * Adds a command to {@code due} if the row appears to have expired.
+ */
         void at(Bytes rowKey, byte[] row, long nowMs, List<ForKey> due);
     }
 
     /**
-     * The version of a key that was seen last; older ones follow it.
-     *
-     * @param settled false while the current version is about to go: how many newer ones an older
-     *     one has, and since when, is only known after it
-     */
+ * The last visited version of a key. Older versions follow it.
+ * @param settled false while the current version is about to expire, because the noncurrent count and time of older versions are known only afterwards
+ */
     private record Seen(String key, VersionRow version, int noncurrent, boolean settled) {
         Seen next(VersionRow older) {
             return new Seen(key, older, noncurrent + 1, settled);
@@ -70,7 +75,7 @@ public final class LifecycleWalk {
     private final ObjectTables tables;
     private final Deque<Range> ranges = new ArrayDeque<>();
     private Bytes nextBucket = StoreKeys.table(StoreKeys.LIFECYCLES);
-    private BucketId bucket = new BucketId(new UUID(0, 0)); // until the first is found
+    private BucketId bucket = new BucketId(new UUID(0, 0)); // A placeholder until the first bucket is found.
     private Lifecycle lifecycle = Lifecycle.NONE;
     private @Nullable Seen seen;
 
@@ -81,10 +86,9 @@ public final class LifecycleWalk {
     }
 
     /**
-     * Goes on for a while.
-     *
-     * @throws NotServedException when the partition was closed
-     */
+ * Advances the scan by one bounded step.
+ * @throws NotServedException if the partition was closed
+ */
     public Step step(long nowMs) {
         return open.read(() -> {
             List<ForKey> due = new ArrayList<>();
@@ -98,12 +102,14 @@ public final class LifecycleWalk {
                     ended = !beginBucket();
                 }
             }
-            // a version is not current since the next newer one, so the oldest have to go first
+            // Expire the oldest first, because a version's noncurrent time comes from the next newer version.
             return new Step(due.reversed(), ended);
         });
     }
 
-    /** Returns how many rows may still be looked at. */
+    /**
+ * Scans a range and returns the remaining row budget.
+ */
     private int walk(Range range, int rowsMax, long nowMs, List<ForKey> due) {
         int[] left = {rowsMax};
         rows.scan(
@@ -121,7 +127,9 @@ public final class LifecycleWalk {
         return left[0];
     }
 
-    /** Returns false when there is no further one. */
+    /**
+ * Moves to the next bucket with a lifecycle. Returns false if there is none.
+ */
     private boolean beginBucket() {
         Bytes[] found = {null};
         rows.scan(
@@ -165,7 +173,9 @@ public final class LifecycleWalk {
         }
     }
 
-    /** A key's versions come the newest first. */
+    /**
+ * Visits a noncurrent version or delete marker. A key's versions arrive newest first.
+ */
     private void lookAtOlder(Bytes rowKey, byte[] row, long nowMs, List<ForKey> due) {
         String key = StoreKeys.versionKey(rowKey);
         VersionRow version = VersionTables.VERSION.decode(row);
@@ -193,7 +203,9 @@ public final class LifecycleWalk {
         }
     }
 
-    /** The current version, when it is an object; otherwise it is the first behind it. */
+    /**
+ * Returns a cursor at the key's current object, or null if the newest version is in the noncurrent table.
+ */
     private @Nullable Seen current(String key, long nowMs) {
         ObjectRow current = tables.versions().current(bucket, key);
         if (current == null) {

@@ -32,7 +32,9 @@ public final class LogEvidence {
         }
     }
 
-    /** While there is a finding, no shard may be deleted. */
+    /**
+ * Returns the first finding. No shard may be deleted while there is one.
+ */
     public Optional<String> finding() {
         return finding.get();
     }

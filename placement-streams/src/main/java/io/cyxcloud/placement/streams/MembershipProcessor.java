@@ -36,10 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Heartbeats, operators' orders and the clock to node events and the cluster map; and to every
- * chunk partition, which nodes' shards do not count, and which are to be copied elsewhere. The
- * clock is this task's own: what it decides by it enters the log as a fact. The store has the map,
- * and how the last orders were answered.
+ * Turns heartbeats, admin commands and timeouts into node events and cluster maps, and broadcasts the down and draining nodes to every chunk partition. The task uses its own wall clock; the resulting decisions enter the log as facts. The store holds the cluster map and the responses to recent admin commands.
  */
 final class MembershipProcessor implements Processor<byte[], byte[], OutKey, byte[]> {
     static final Duration TICK = Duration.ofMillis(250);
@@ -54,9 +51,8 @@ final class MembershipProcessor implements Processor<byte[], byte[], OutKey, byt
     private static final AvroCodec<StreamEvent> STREAM = AvroCodec.strict(StreamEvent.class);
 
     /**
-     * The same again after so long: a chunk partition that missed it, whatever the reason, is not
-     * wrong for ever.
-     */
+ * An unchanged NodesDown is republished at this interval, so that a chunk partition that missed it eventually recovers.
+ */
     private static final long DOWN_RETOLD_MS = 600_000;
 
     private static final byte[] MAP_KEY = RecordKeys.ofText("map");
@@ -77,7 +73,7 @@ final class MembershipProcessor implements Processor<byte[], byte[], OutKey, byt
     public void init(ProcessorContext<OutKey, byte[]> taskContext) {
         KeyValueStore<Bytes, byte[]> store =
                 taskContext.getStateStore(PlacementTopology.NODE_STORE);
-        toldDown = null; // the same instance is started again when its last words were taken back
+        toldDown = null; // The same instance is reinitialized after its last transaction was aborted.
         heldBefore = 0;
         context = taskContext;
         rows = new Rows(store);
@@ -110,7 +106,9 @@ final class MembershipProcessor implements Processor<byte[], byte[], OutKey, byt
         }
     }
 
-    /** A retry has the answer of the first, and changes nothing. */
+    /**
+ * Decides an admin command and emits its response. A retry gets the original response and changes nothing.
+ */
     private void answer(OfOperator order, long nowMs) {
         OrdersRow row = rows.find(ORDERS, StoreKeys.orders());
         OrdersRow before = row == null ? OrdersRow.NONE : row;
@@ -147,15 +145,16 @@ final class MembershipProcessor implements Processor<byte[], byte[], OutKey, byt
         int held = membership.heldCount();
         if (held > 0 && held != heldBefore) {
             LOG.warn(
-                    "{} of {} nodes fell silent in the same moment; they are not failed, as the"
-                            + " fault is likelier between us and them",
+                    "{} of {} nodes stopped sending heartbeats at the same time; not marking them failed, because a network problem is more likely",
                     held,
                     membership.map().nodes().size());
         }
         heldBefore = held;
     }
 
-    /** An event is named by the epoch it led to. */
+    /**
+ * Emits node events and the resulting cluster map. An event's id is the epoch that it produced.
+ */
     private void publish(List<NodeEvent> events, long nowMs) {
         if (events.isEmpty()) {
             return;

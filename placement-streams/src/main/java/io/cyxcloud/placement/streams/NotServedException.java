@@ -1,6 +1,8 @@
 package io.cyxcloud.placement.streams;
 
-/** This process does not serve the partition, or not any more. */
+/**
+ * Thrown when this process does not, or no longer, serve a partition.
+ */
 public final class NotServedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

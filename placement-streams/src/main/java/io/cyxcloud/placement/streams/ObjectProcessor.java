@@ -40,8 +40,7 @@ import org.apache.kafka.streams.state.KeyValueStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Object commands of one partition: load, decide, fold, store, forward, publish. Its time is the
- * log's: see {@link PartitionClock}.
+ * Processes the object commands of one partition: loads the state, decides, folds and stores the events, forwards them, and publishes the reply. It runs on log time; see {@link PartitionClock}.
  */
 final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]> {
     private static final AvroCodec<ObjectEvent> EVENT = AvroCodec.strict(ObjectEvent.class);
@@ -71,11 +70,9 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
     }
 
     /**
-     * Makes one.
-     *
-     * @param derives whether to forward what follows from the commands; in a replay it is in the
-     *     log already
-     */
+ * Creates a processor.
+ * @param derives whether to forward derived records; false in a replay, where they are already in the log
+ */
     @SuppressWarnings("NullAway.Init") // init() comes before process()
     ObjectProcessor(ServedPartitions served, FoldLimits limits, boolean derives) {
         this.served = served;
@@ -105,7 +102,7 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
                         this::sendTimeWhenIdle);
         announcedMs = 0;
         if (derives && view.open().applied() >= 0) {
-            limits.sendTime().accept(partition); // its watermark lets the chunk partitions check us
+            limits.sendTime().accept(partition); // The resulting watermark lets the chunk partitions verify their references.
         }
     }
 
@@ -131,7 +128,7 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
                                 tells)
                         : passOver(at);
         CommandId id = command.map(ObjectCommand::commandId).orElse(null);
-        view.open().publish(at.offset(), id, derives ? reply : null); // nobody asks a replay
+        view.open().publish(at.offset(), id, derives ? reply : null); // A replay has no clients, so it stores no replies.
         if (tells && command.isPresent()) {
             announce(at, stamped.timestamp());
         }
@@ -168,7 +165,7 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
                 .write(() -> {
                     tables.store(command, before, after, new CommandMoment(historyMs, at.offset()));
                     references.add(streams);
-                    // the time before the rows that go by it: a read looks at them the other way
+                    // Write the time before the rows that depend on it. Readers use the opposite order.
                     rows.putPosition(0, at.offset(), historyMs);
                     clocks.store(clock);
                     if (command instanceof TrimHistory trim) {
@@ -196,7 +193,9 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
         return decision.reply();
     }
 
-    /** Follows the releases that it covers, so every chunk partition has folded those first. */
+    /**
+ * Broadcasts a history trim. It is emitted after the releases that it covers, so chunk partitions fold those first.
+ */
     private void broadcastTrim(long beforeMs, Record<byte[], byte[]> record, RecordMetadata at) {
         context.forward(
                 new Record<>(
@@ -218,10 +217,12 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
 
     private ObjectReply passOver(RecordMetadata at) {
         view.open().write(() -> rows.putPosition(0, at.offset(), clock.historyMs()));
-        return new ObjectRejected(Rejection.INVALID_ARGUMENT, "not readable");
+        return new ObjectRejected(Rejection.INVALID_ARGUMENT, "the command cannot be decoded");
     }
 
-    /** A reconciliation derives all events again, but must not repeat old notifications. */
+    /**
+ * Emits notifications unless they were emitted before. A reconciliation derives all events again, but must not repeat old notifications.
+ */
     private void notifyOnce(
             List<ObjectNotification> notifications,
             Record<byte[], byte[]> record,
@@ -237,7 +238,9 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
         }
     }
 
-    /** Call it before the command's rows are stored: completing an upload removes its parts. */
+    /**
+ * Derives the stream events. Call it before the command's rows are stored, because completing an upload removes its parts.
+ */
     private List<StreamEvent> deriveStreams(
             ObjectState before,
             List<ObjectEvent> events,
@@ -267,7 +270,9 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
         }
     }
 
-    /** Behind what it says: on its way to a chunk partition nothing overtakes it. */
+    /**
+ * Broadcasts this partition's watermark. It is emitted after the events that it covers, so chunk partitions see those first.
+ */
     private void announce(RecordMetadata at, long recordMs) {
         long timeMs = clock.timeMs();
         if (Math.abs(timeMs - announcedMs) < limits.garbage().announceEveryMs()) {
@@ -289,7 +294,9 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
         }
     }
 
-    /** Time enters the log as a fact; without commands it would stand still. */
+    /**
+ * Appends an idle tick. Log time advances only with commands and would otherwise stand still.
+ */
     private void sendTimeWhenIdle(long nowMs) {
         long everyMs = limits.garbage().announceEveryMs();
         if (nowMs - quietSinceMs >= everyMs) {

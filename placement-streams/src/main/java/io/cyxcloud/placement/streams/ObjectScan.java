@@ -21,16 +21,14 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scans one partition for the first page of a listing. A common prefix is passed over by a seek:
- * the cost grows with what is returned, not with the keys below it.
+ * Scans one partition for a page of a listing. Keys under a common prefix are skipped with a seek, so the cost depends on the size of the result rather than on the number of those keys.
  */
 final class ObjectScan {
     /**
-     * What a walk makes of a row.
-     *
-     * @param shown whether it is in the listing
-     * @param seek where to go on; null for the next row
-     */
+ * A filter's verdict on a row.
+ * @param shown whether the row belongs in the listing
+ * @param seek the key at which to continue, or null for the next row
+ */
     private record Seen(boolean shown, @Nullable Bytes seek) {
         static final Seen SHOWN = new Seen(true, null);
         static final Seen PASSED = new Seen(false, null);
@@ -41,10 +39,8 @@ final class ObjectScan {
     }
 
     /**
-     * Rows that a listing of the past looks at in one of its two tables before it says how far it
-     * came: where most was written since, few of them are shown, and a reader must neither keep the
-     * partition from closing nor work on when nobody waits any longer.
-     */
+ * The maximum number of rows that an as-of listing examines in each of its two tables before it returns a partial page. If most rows were written after the as-of time, few match. The limit keeps such a scan from blocking the partition's close or outliving its caller.
+ */
     static final int ROWS_AS_OF_MAX = 20_000;
 
     private static final Sight EVERYTHING = (_, _) -> Seen.SHOWN;
@@ -57,7 +53,9 @@ final class ObjectScan {
         this(rows, ROWS_AS_OF_MAX);
     }
 
-    /** With a limit of its own for {@link #ROWS_AS_OF_MAX}; at least 1. */
+    /**
+ * Creates a scan with a custom value for {@link #ROWS_AS_OF_MAX}, which must be at least 1.
+ */
     ObjectScan(Rows rows, int rowsAsOfMax) {
         this.rows = rows;
         this.rowsAsOfMax = rowsAsOfMax;
@@ -69,10 +67,8 @@ final class ObjectScan {
     }
 
     /**
-     * What {@link #objects} gave at a time of the log, Unix ms: what is current since then or
-     * longer, and what was until later. A row that moves from one to the other meanwhile is met
-     * twice, not missed: what is current is read first. It may end before it is full.
-     */
+ * Returns the result that {@link #objects} had at a log time in Unix ms. It merges rows that have been current since then with history rows that were superseded later. Current rows are read first, so a row that moves to the history concurrently is seen twice rather than missed. The page may be truncated before it is full.
+ */
     Listing<ListedObject> objectsAsOf(ListQuery query, long timeMs) {
         Sight sinceThen =
                 (_, row) ->
@@ -103,7 +99,9 @@ final class ObjectScan {
                 .run(from, end);
     }
 
-    /** One row a key at most: the first that was current until later than the time. */
+    /**
+ * Lists history rows, at most one per key: the first that was superseded after {@code timeMs}.
+ */
     private Listing<ListedObject> past(ListQuery query, long timeMs) {
         BucketId bucket = query.bucket();
         Bytes from = StoreKeys.historyOfPrefix(bucket, query.prefix());
@@ -142,7 +140,9 @@ final class ObjectScan {
         return query.startAfter().equals(query.commonPrefix(query.startAfter()));
     }
 
-    /** Current versions, and what lies behind them: two ordered walks, merged. */
+    /**
+ * Lists versions by merging sorted scans of the current and the noncurrent table.
+ */
     Listing<ListedVersion> versions(VersionsQuery query) {
         BucketId bucket = query.bucket();
         ListQuery like =
@@ -237,7 +237,9 @@ final class ObjectScan {
                         owner(upload.template().acl())));
     }
 
-    /** As listings have it: null for the bucket owner. */
+    /**
+ * Returns the owner as listings represent it, where null means the bucket owner.
+ */
     static @Nullable String owner(@Nullable AccessList acl) {
         return acl == null ? null : acl.owner();
     }
@@ -247,9 +249,8 @@ final class ObjectScan {
     }
 
     /**
-     * One walk over a range; a new iterator after each common prefix. It ends between two keys, so
-     * that it always comes further, after {@code rowsMax} rows or a few more.
-     */
+ * A scan over a key range that opens a new iterator after each common prefix. It stops after about {@code rowsMax} rows, but only between two object keys, so that every page makes progress.
+ */
     private final class Walk<T> {
         private final Function<String, @Nullable String> commonPrefix;
         private final Function<String, Bytes> afterPrefix;
@@ -261,7 +262,7 @@ final class ObjectScan {
         private final List<Item<T>> items = new ArrayList<>();
         private int rowsSeen;
         private @Nullable Bytes last;
-        private @Nullable String passed; // the common prefix that was seen last
+        private @Nullable String passed; // Set if the last row was rolled up into a common prefix.
         private boolean more;
         private @Nullable String upTo;
         private @Nullable Bytes seek;

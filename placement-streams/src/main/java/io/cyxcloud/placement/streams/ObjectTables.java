@@ -43,7 +43,9 @@ import java.util.TreeMap;
 import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** Objects, uploads, parts and seals of one partition, on {@link Rows}. */
+/**
+ * Stores the objects, uploads, parts and bucket fences of one partition in {@link Rows}.
+ */
 final class ObjectTables {
     static final AvroCodec<UploadRow> UPLOAD = AvroCodec.strict(UploadRow.class);
     static final AvroCodec<UploadPart> PART = AvroCodec.strict(UploadPart.class);
@@ -63,7 +65,9 @@ final class ObjectTables {
         this.sizes = new StoredSizes(rows);
     }
 
-    /** What the command is to be decided on. */
+    /**
+ * Loads the state needed to decide a command.
+ */
     ObjectState load(ObjectCommand command) {
         return switch (command) {
             case CommitObject commit -> state(commit, null, List.of());
@@ -84,7 +88,9 @@ final class ObjectTables {
         };
     }
 
-    /** Writes what differs. */
+    /**
+ * Writes the differences between the two states.
+ */
     void store(ObjectCommand command, ObjectState before, ObjectState after, CommandMoment at) {
         if (command instanceof ForBucket forBucket
                 && !Objects.equals(before.seal(), after.seal())) {
@@ -129,12 +135,16 @@ final class ObjectTables {
                 .minus(StoredSizes.ofParts(ends ? allParts(command) : before.parts().values()));
     }
 
-    /** How much is stored in a bucket. */
+    /**
+ * Returns the bucket's stored size in this partition.
+ */
     StoredSize size(BucketId bucket) {
         return sizes.of(bucket);
     }
 
-    /** All parts of the upload that the command ends. */
+    /**
+ * Returns all parts of the upload that the command completes or aborts.
+ */
     List<UploadPart> allParts(ObjectCommand command) {
         return switch (command) {
             case CompleteUpload complete -> parts(complete, complete.upload());
@@ -244,7 +254,9 @@ final class ObjectTables {
                 false);
     }
 
-    /** What a command about the whole bucket is decided on. */
+    /**
+ * Loads the state for a command that addresses the entire bucket.
+ */
     private ObjectState state(ForBucket command, boolean empty) {
         return new ObjectState(
                 null,

@@ -30,7 +30,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads of an object partition. Thread-safe; each throws {@link NotServedException} once closed.
+ * Read access to an object partition. Thread-safe. Reads throw {@link NotServedException} once the partition is closed.
  */
 public final class ObjectView {
     private final OpenPartition<ObjectReply> open;
@@ -61,32 +61,36 @@ public final class ObjectView {
         return open;
     }
 
-    /** Takes digests of the rows. */
     public DigestTaker digests() {
         return digests;
     }
 
-    /** Counts objects. */
+    /**
+ * Returns the counter of this partition's objects.
+ */
     public RowCounts<List<ObjectCount>> counts() {
         return counts;
     }
 
     /**
-     * The deletion that sealed the bucket here. To be read before the rows: if it is not sealed,
-     * then what is read after is of a bucket that was there when the question was asked.
-     */
+ * Returns the deletion that fenced the bucket in this partition, or null. Call it before reading rows: if the bucket is not fenced, those rows belong to a bucket that existed when the query arrived.
+ */
     public @Nullable DeletionId sealedBy(BucketId bucket) {
         SealRow seal = open.read(() -> tables.seal(bucket));
         return seal == null ? null : seal.deletion();
     }
 
-    /** The version of this name, the current one when it is null; with an inline body's bytes. */
+    /**
+ * Returns the named version, or the current one if {@code version} is null, including inline bytes.
+ */
     public @Nullable VersionRow version(
             BucketId bucket, String key, @Nullable VersionName version) {
         return open.readTogether(() -> tables.versions().find(bucket, key, version));
     }
 
-    /** The current version without an inline body's bytes. */
+    /**
+ * Returns the current version without inline bytes.
+ */
     public @Nullable VersionRow newest(BucketId bucket, String key) {
         return open.readTogether(() -> tables.versions().newest(bucket, key));
     }
@@ -96,34 +100,39 @@ public final class ObjectView {
         return open.readTogether(() -> ClockTable.read(rows));
     }
 
-    /** The configured history window, ms. */
+    /**
+ * Returns the configured history window in ms.
+ */
     public long horizonMs() {
         return horizonMs;
     }
 
-    /** How much of the past can be read here. */
+    /**
+ * Returns the range of log time for which this partition can serve as-of reads.
+ */
     public PartitionHistory history() {
         return open.read(() -> {
             long shiftMs = ClockTable.read(rows).row().shiftMs();
             long logMs = rows.timeMs(0);
             long wholeFromMs = tables.versions().history().wholeFromMs();
-            long fromMs = logMs - horizonMs; // before 1970 where nobody ever wrote
+            long fromMs = logMs - horizonMs; // Negative if the partition was never written to.
             return new PartitionHistory(
                     logMs - shiftMs,
                     (wholeFromMs == 0 ? fromMs : Math.max(fromMs, wholeFromMs)) - shiftMs);
         });
     }
 
-    /** The object that was current at a time of the log, Unix ms; with an inline body's bytes. */
+    /**
+ * Returns the object that was current at a log time in Unix ms, including inline bytes.
+ */
     public @Nullable ObjectRow objectAsOf(BucketId bucket, String key, long timeMs) {
         return open.readTogether(() ->
                 tables.versions().findAsOf(bucket, key, ClockTable.read(rows).historyMs(timeMs)));
     }
 
     /**
-     * The tag sets that a read of {@code past} as of {@code timeMs} (Unix ms) must satisfy besides
-     * its own: the latest tags of that version, and those of the key's current object.
-     */
+ * Returns the tag sets that a read of {@code past} as of {@code timeMs} (Unix ms) must satisfy besides its own: the latest tags of that version, and those of the key's current object.
+ */
     public List<Map<String, String>> latestTags(
             BucketId bucket, String key, ObjectRow past, long timeMs) {
         return open.readTogether(() ->
@@ -131,18 +140,24 @@ public final class ObjectView {
                         .latestTags(bucket, key, past, ClockTable.read(rows).historyMs(timeMs)));
     }
 
-    /** When something of the key was erased last, by the log's time, Unix ms; 0 for never. */
+    /**
+ * Returns the log time of the key's latest erasure in Unix ms, or 0 if there was none.
+ */
     public long erasedMs(BucketId bucket, String key) {
         return open.read(() -> tables.versions().history().erasedMs(bucket, key));
     }
 
-    /** What a listing gave at a time of the log, Unix ms; it may end before it is full. */
+    /**
+ * Returns a listing as of a log time in Unix ms. The page may be truncated before it is full.
+ */
     public Listing<ListedObject> objectsAsOf(ListQuery query, long timeMs) {
         long historyMs = clock().historyMs(timeMs);
         return open.read(() -> scan.objectsAsOf(query, historyMs));
     }
 
-    /** How much is stored in some buckets together. */
+    /**
+ * Returns the total stored size of the given buckets in this partition.
+ */
     public StoredSize size(List<BucketId> buckets) {
         return buckets.stream()
                 .map(bucket -> open.read(() -> tables.size(bucket)))
@@ -153,12 +168,16 @@ public final class ObjectView {
         return open.read(() -> tables.rules(bucket));
     }
 
-    /** A new walk over what lifecycles may let go of. */
+    /**
+ * Starts a scan for items that lifecycle rules may expire.
+ */
     public LifecycleWalk lifecycleWalk() {
         return new LifecycleWalk(open, rows);
     }
 
-    /** When a lifecycle rule lets go of a current version; null for never. */
+    /**
+ * Returns when a lifecycle rule expires the current version, or null if none does.
+ */
     public @Nullable Expiry expiry(BucketId bucket, String key, ObjectRow current) {
         Lifecycle lifecycle = open.read(() -> tables.lifecycle(bucket));
         return Expirations.of(lifecycle, key, current.version());

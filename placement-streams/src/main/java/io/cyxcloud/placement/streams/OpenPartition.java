@@ -17,15 +17,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition that this process serves: how far it is applied, who waits for that, and the replies
- * to recent commands. The task's thread opens, publishes and closes; any thread waits and reads.
- *
- * <p>Closing waits for reads in progress, because a native store must not be closed under them.
- *
- * @param <R> replies to its commands
+ * A partition that this process serves. It tracks the applied offset, the reads that wait for an offset, and the replies to recent commands. The task's thread opens, publishes and closes; any thread may wait and read.
+ * 
+ * <p>Closing waits for reads in progress, because a native store must not be closed while it is being read.
+ * @param <R> the reply type of the partition's commands
  */
 public final class OpenPartition<R> {
-    /** Waiting reads; at the limit a read fails at once. */
+    /**
+ * The maximum number of waiting reads. Further reads fail immediately.
+ */
     static final int WAITERS_MAX = 10_000;
 
     private final int partition;
@@ -35,14 +35,13 @@ public final class OpenPartition<R> {
     private final @Nullable Outcomes<R> outcomes;
     private final Map<AlertKind, Alert> alerts = new ConcurrentSkipListMap<>();
     private long applied;
-    private volatile boolean ended; // changed under the monitor
+    private volatile boolean ended; // Written while holding the monitor.
     private boolean closed; // guarded by storeLock
 
     /**
-     * Opens it.
-     *
-     * @param replies null where nobody asks for any
-     */
+ * Opens the partition.
+ * @param replies the codec for replies, or null if the partition has none
+ */
     OpenPartition(int partition, long applied, @Nullable AvroCodec<R> replies) {
         this.outcomes = replies == null ? null : new Outcomes<>(replies);
         this.partition = partition;
@@ -53,12 +52,16 @@ public final class OpenPartition<R> {
         return partition;
     }
 
-    /** The last offset applied; -1 before the first. */
+    /**
+ * Returns the last applied offset, or -1 if there is none.
+ */
     public synchronized long applied() {
         return applied;
     }
 
-    /** Completes once the offset is applied, or with {@link NotServedException}. */
+    /**
+ * Returns a future that completes once the offset is applied, or fails with {@link NotServedException} if the partition closes.
+ */
     public CompletableFuture<Void> whenApplied(long offset) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         synchronized (this) {
@@ -68,7 +71,7 @@ public final class OpenPartition<R> {
             if (applied < offset) {
                 if (waiters.size() >= WAITERS_MAX) {
                     return CompletableFuture.failedFuture(
-                            new IllegalStateException(WAITERS_MAX + " reads wait already"));
+                            new IllegalStateException("too many reads are waiting for the partition (limit " + WAITERS_MAX + ")"));
                 }
                 waiters.add(new Waiter(offset, done));
                 return done;
@@ -113,7 +116,9 @@ public final class OpenPartition<R> {
         ready.forEach(waiter -> waiter.done().complete(null));
     }
 
-    /** Gives up a wait. */
+    /**
+ * Cancels a future returned by {@link #whenApplied} and unregisters it.
+ */
     public void forget(CompletableFuture<Void> waiting) {
         waiting.cancel(false);
         synchronized (this) {
@@ -121,23 +126,26 @@ public final class OpenPartition<R> {
         }
     }
 
-    /** The reply to the command at an offset, if it was applied here and not too long ago. */
+    /**
+ * Returns the reply to the command at an offset, if this instance applied it recently.
+ */
     public Optional<R> outcome(long offset) {
         return Optional.ofNullable(outcomes == null ? null : outcomes.find(offset));
     }
 
-    /** The same, provided that this command was the one applied at the offset. */
+    /**
+ * Returns the reply at an offset only if {@code command} was the command applied there.
+ */
     public Optional<R> outcome(long offset, CommandId command) {
         return Optional.ofNullable(outcomes == null ? null : outcomes.find(offset, command));
     }
 
     /**
-     * Reads from the store.
-     *
-     * @throws NotServedException when the partition was closed
-     */
+ * Reads from the store.
+ * @throws NotServedException if the partition was closed
+ */
     public <T extends @Nullable Object> T read(Supplier<T> reader) {
-        if (ended) { // not to wait behind the close, which waits for a long read
+        if (ended) { // Fail fast instead of queuing behind a close that is waiting for a long read.
             throw new NotServedException(partition);
         }
         storeLock.readLock().lock();
@@ -152,11 +160,9 @@ public final class OpenPartition<R> {
     }
 
     /**
-     * Reads rows that commands write together, and sees all of a command's or none: without a lock
-     * at first, and again under one when a command was applied meanwhile.
-     *
-     * @throws NotServedException when the partition was closed
-     */
+ * Reads several rows and sees either all or none of each command's writes. The read is optimistic, and is repeated under a lock if a command was applied concurrently.
+ * @throws NotServedException if the partition was closed
+ */
     public <T extends @Nullable Object> T readTogether(Supplier<T> reader) {
         return read(() -> {
             long stamp = rowsLock.tryOptimisticRead();
@@ -166,7 +172,7 @@ public final class OpenPartition<R> {
                     if (rowsLock.validate(stamp)) {
                         return value;
                     }
-                } catch (RuntimeException e) { // may come of having read half a command
+                } catch (RuntimeException e) { // The failure may result from seeing a partially applied command.
                     if (rowsLock.validate(stamp)) {
                         throw e;
                     }
@@ -177,10 +183,9 @@ public final class OpenPartition<R> {
     }
 
     /**
-     * Reads between two commands, the next of which waits for it: to be brief.
-     *
-     * @throws NotServedException when the partition was closed
-     */
+ * Reads while no command is being applied. The next command waits, so the read must be brief.
+ * @throws NotServedException if the partition was closed
+ */
     <T extends @Nullable Object> T readBetween(Supplier<T> reader) {
         return read(() -> locked(reader));
     }
@@ -194,7 +199,9 @@ public final class OpenPartition<R> {
         }
     }
 
-    /** Writes all rows of one command, its position included; not to be nested. */
+    /**
+ * Writes all rows of one command, including its position. Calls must not be nested.
+ */
     void write(Runnable writer) {
         long stamp = rowsLock.writeLock();
         try {
@@ -235,7 +242,7 @@ public final class OpenPartition<R> {
         left.forEach(w -> w.done().completeExceptionally(new NotServedException(partition)));
         storeLock.writeLock().lock();
         try {
-            closed = true; // no read is in progress, and none will begin
+            closed = true; // No read is in progress, and none can start.
         } finally {
             storeLock.writeLock().unlock();
         }

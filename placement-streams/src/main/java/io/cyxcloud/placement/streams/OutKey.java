@@ -17,21 +17,24 @@ import org.apache.kafka.streams.processor.api.Record;
 import org.apache.kafka.streams.processor.api.RecordMetadata;
 
 /**
- * The key of a record on its way to a sink.
- *
- * @param partition where it goes, or {@link #BY_KEY} or {@link #ALL}
+ * The key and target partition of a record that is forwarded to a sink.
+ * @param partition the target partition, {@link #BY_KEY} or {@link #ALL}
  */
-@SuppressWarnings("ArrayRecordComponent") // lives for one forward, is never compared
+@SuppressWarnings("ArrayRecordComponent") // Instances live for one forward and are never compared.
 record OutKey(int partition, byte[] key) {
-    /** To the partition that the key belongs to. */
+    /**
+ * Selects the partition by the key's hash.
+ */
     static final int BY_KEY = -1;
 
-    /** To every partition. */
+    /**
+ * Broadcasts to every partition.
+ */
     static final int ALL = -2;
 
     /**
-     * Names the derived event: {@code topic/partition/offset/index} of what it was derived from.
-     */
+ * The header that identifies a derived event by its source: {@code topic/partition/offset/index}.
+ */
     static final String EVENT_ID_HEADER = "cyx-event-id";
 
     static final Serializer<OutKey> SERIALIZER = (_, out) -> out.key();
@@ -47,7 +50,9 @@ record OutKey(int partition, byte[] key) {
         };
     }
 
-    /** Of an event that happens once, whatever it was derived from. */
+    /**
+ * Returns the id header for an event that occurs only once, regardless of its source record.
+ */
     static Headers eventId(String id) {
         return new RecordHeaders().add(EVENT_ID_HEADER, id.getBytes(StandardCharsets.UTF_8));
     }
@@ -56,7 +61,9 @@ record OutKey(int partition, byte[] key) {
         return eventId(source + "/" + partition + "/" + offset + "/" + index);
     }
 
-    /** What a command's events are told as: to the command's partition, each with its id. */
+    /**
+ * Returns the output records for a command's events. Each has an event id and goes to the command's partition.
+ */
     static <E> List<Record<OutKey, byte[]>> records(
             AvroCodec<E> codec, List<E> events, Record<byte[], byte[]> command, RecordMetadata at) {
         OutKey key = new OutKey(at.partition(), command.key());

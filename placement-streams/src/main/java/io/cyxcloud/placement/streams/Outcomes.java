@@ -6,14 +6,13 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replies to a partition's last {@link #COUNT_MAX} commands, by offset. They are kept encoded:
- * they live for seconds, and as ten objects each they were most of what the collector had to copy
- * while everything stood still. Thread-safe.
- *
- * @param <R> replies
+ * A ring buffer of the replies to a partition's last {@link #COUNT_MAX} commands, indexed by offset. Replies are stored encoded. They live for seconds, and at ten objects each they dominated the copying in garbage collection pauses. Thread-safe.
+ * @param <R> the reply type
  */
 final class Outcomes<R> {
-    /** A command's sender asks within milliseconds. */
+    /**
+ * Sufficient because a sender fetches its reply within milliseconds.
+ */
     static final int COUNT_MAX = 10_000;
 
     private static final int UNDECODED = 0;
@@ -35,14 +34,18 @@ final class Outcomes<R> {
         offsets[slot(offset)] = offset;
     }
 
-    /** Null when there was none, or too long ago. */
+    /**
+ * Returns the reply at an offset, or null if there was none or it has been evicted.
+ */
     synchronized @Nullable R find(long offset) {
         return offset >= 0 && offsets[slot(offset)] == offset
                 ? codec.decode(replies[slot(offset)])
                 : null;
     }
 
-    /** Returns null as well if another command had this offset, before the log lost its tail. */
+    /**
+ * Like {@link #find(long)}, but also returns null if another command had this offset, which can happen when the log loses its tail.
+ */
     synchronized @Nullable R find(long offset, CommandId command) {
         R reply = find(offset);
         if (reply == null) {
@@ -52,7 +55,9 @@ final class Outcomes<R> {
         return stored == UNDECODED || stored == hash(command) ? reply : null;
     }
 
-    /** Odd, and so never {@link #UNDECODED}. */
+    /**
+ * Returns an odd hash, which therefore never equals {@link #UNDECODED}.
+ */
     private static int hash(CommandId command) {
         return command.value().hashCode() << 1 | 1;
     }

@@ -1,9 +1,7 @@
 package io.cyxcloud.placement.streams;
 
 /**
- * How much of the past a partition of objects can tell. Times are the log's, Unix ms.
- *
- * @param fromMs since when history is whole: a horizon ago, or later when a shorter horizon was in
- *     force and rows were forgotten under it, or history was trimmed
+ * The range for which an object partition can serve as-of reads. Times are log time in Unix ms.
+ * @param fromMs the time from which the history is complete: the start of the history window, or later if rows were purged under a shorter window or the history was trimmed
  */
 public record PartitionHistory(long logMs, long fromMs) {}

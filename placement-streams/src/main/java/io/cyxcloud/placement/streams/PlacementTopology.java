@@ -110,7 +110,7 @@ public final class PlacementTopology {
         source(topology, "placements", Topics.PLACEMENTS);
         source(topology, "shard-events", Topics.SHARD_EVENTS);
         source(topology, "stream-events", Topics.STREAM_EVENTS);
-        // all of an object partition's transaction at once, and commands would wait behind them
+        // Stream events arrive in bursts of an entire object transaction, and would delay commands.
         topology.addProcessor("giving-way", GivingWay::new, "stream-events");
         process(
                 topology,

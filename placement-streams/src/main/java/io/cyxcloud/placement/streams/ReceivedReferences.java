@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A chunk partition's {@link ReferenceChecksum} for each object partition. For the task's thread.
+ * Stores a chunk partition's {@link ReferenceChecksum} for each object partition. Confined to the task's thread.
  */
 final class ReceivedReferences {
     private static final int ROW_BYTES = 5 * Long.BYTES;

@@ -24,12 +24,9 @@ import org.apache.kafka.streams.state.KeyValueStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a processor sees of Kafka Streams when it folds a log again: its store and the record. What
- * it forwards is in the log already and goes nowhere; the clock is the record's timestamp. For one
- * thread.
- *
- * @param <F> keys that the processor forwards
- * @param <G> values that it forwards
+ * A minimal Kafka Streams context for replaying a log. It supplies one store and the current record. Forwarded records are discarded, because they are already in the log. The wall clock is the record's timestamp. Not thread-safe.
+ * @param <F> the key type that the processor forwards
+ * @param <G> the value type that the processor forwards
  */
 final class ReplayContext<F, G> implements ProcessorContext<F, G> {
     private final TaskId task;
@@ -46,7 +43,9 @@ final class ReplayContext<F, G> implements ProcessorContext<F, G> {
         record = now;
     }
 
-    /** Does what the processor does from time to time; no clock holds it back. */
+    /**
+ * Runs every scheduled punctuator with the maximum timestamp, so that the wall clock delays no work.
+ */
     void punctuate() {
         List.copyOf(punctuators).forEach(p -> p.punctuate(Long.MAX_VALUE));
     }
@@ -71,7 +70,7 @@ final class ReplayContext<F, G> implements ProcessorContext<F, G> {
     }
 
     @Override
-    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // there is one store
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // There is only one store.
     public <S extends StateStore> S getStateStore(String name) {
         return (S) store;
     }
@@ -118,7 +117,7 @@ final class ReplayContext<F, G> implements ProcessorContext<F, G> {
 
     @Override
     public File stateDir() {
-        throw new UnsupportedOperationException("no processor has files of its own");
+        throw new UnsupportedOperationException("a replay has no state directory");
     }
 
     @Override

@@ -11,13 +11,14 @@ import org.apache.kafka.streams.processor.api.Processor;
 import org.apache.kafka.streams.processor.api.Record;
 
 /**
- * A partition that is folded again, outside of Kafka Streams and by the very processor that folds
- * the live one, into a store of the caller's. For one thread.
+ * Replays one partition outside Kafka Streams into the caller's store, using the same processor as the live partition. Not thread-safe.
  */
 public final class ReplayedPartition implements AutoCloseable {
     private static final long DIGEST_MAX_HOURS = 24;
 
-    /** Bounds the steps over what is due: each does something, or is the last. */
+    /**
+ * Due work counts as finished after this many consecutive punctuations without a write.
+ */
     private static final int QUIET_ROUNDS = 3;
 
     private final Processor<byte[], byte[], OutKey, byte[]> processor;
@@ -26,10 +27,9 @@ public final class ReplayedPartition implements AutoCloseable {
     private final DigestTaker digests;
 
     /**
-     * Begins at the position that the store is folded to.
-     *
-     * @param limits as the live instances have them
-     */
+ * Resumes at the position stored in {@code rows}.
+ * @param limits the configuration of the live instances
+ */
     public ReplayedPartition(MetadataTable table, int partition, DiskRows rows, FoldLimits limits) {
         ServedPartitions served = new ServedPartitions();
         this.store = rows;
@@ -45,7 +45,9 @@ public final class ReplayedPartition implements AutoCloseable {
         this.digests = served.digests(table, partition);
     }
 
-    /** Topics that a partition of a table folds; the first one's partitions number it. */
+    /**
+ * Returns the input topics of a table. The first topic determines the table's partition count.
+ */
     public static List<String> topics(MetadataTable table) {
         return switch (table) {
             case BUCKETS -> List.of(Topics.BUCKET_COMMANDS.name());
@@ -55,7 +57,9 @@ public final class ReplayedPartition implements AutoCloseable {
         };
     }
 
-    /** Folds a record; of a topic's, in the order of their offsets. */
+    /**
+ * Folds a record. The records of each topic must be passed in offset order.
+ */
     public void fold(ConsumerRecord<byte[], byte[]> record) {
         context.at(record);
         long timestampMs = Math.max(0, record.timestamp());
@@ -63,7 +67,9 @@ public final class ReplayedPartition implements AutoCloseable {
                 new Record<>(record.key(), record.value(), timestampMs, record.headers()));
     }
 
-    /** The digest of what was folded, once all that has become due is done. */
+    /**
+ * Completes all due background work and returns the digest of the store.
+ */
     public PartitionDigest digest() throws InterruptedException {
         settle();
         try {

@@ -8,23 +8,22 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts an open partition's rows of one table by walking over them when somebody asks, while the
- * partition goes on folding. Nothing is kept beside the rows, so no mistake outlasts a walk; and
- * what was counted is told again until ten times as long has passed as it took, so that counting
- * takes a tenth of a core at most, however many rows there are and however often they are asked
- * for. A walk that is longer than a question may take goes on with the next one.
- *
- * <p>Any thread; one walks at a time.
- *
- * @param <C> what they are counted to
+ * Counts the rows of one table of an open partition on demand, by scanning them while the fold continues. No counters are stored, so an error cannot outlast a scan. A result is cached for nine times the duration of its scan, which limits counting to a tenth of a core regardless of the row count and the query rate. A scan that exceeds a query's deadline resumes with the next query.
+ * 
+ * <p>Thread-safe; only one thread scans at a time.
+ * @param <C> the type of the resulting counts
  */
 public final class RowCounts<C> {
-    /** About two milliseconds of chunk rows: a close waits no longer for it. */
+    /**
+ * About two milliseconds for chunk rows, which bounds how long closing the partition waits.
+ */
     private static final int ROWS_PER_STEP = 500;
 
     private static final int REST_PER_WORK = 9;
 
-    /** Takes rows, one after the other. */
+    /**
+ * Accumulates rows into counts.
+ */
     interface Tally<C> {
         void add(Bytes key, byte[] row);
 
@@ -32,10 +31,9 @@ public final class RowCounts<C> {
     }
 
     /**
-     * What was counted.
-     *
-     * @param ageMs how long ago counting began
-     */
+ * The result of a count.
+ * @param ageMs the time since the scan began
+ */
     public record Counted<C>(C counts, long ageMs) {}
 
     private record Kept<C>(C counts, long beganNs, long untilNs) {}
@@ -56,16 +54,15 @@ public final class RowCounts<C> {
     }
 
     /**
-     * The counts, new or kept.
-     *
-     * @param untilNs when to give up, as {@link System#nanoTime} counts
-     * @throws NotServedException when the partition was closed
-     * @throws TimeoutException when nothing was ever counted to the end
-     */
+ * Returns the counts, from the cache or from a new scan.
+ * @param untilNs the deadline, as a {@link System#nanoTime} value
+ * @throws NotServedException if the partition was closed
+ * @throws TimeoutException if the deadline passes and no scan has ever completed
+ */
     public Counted<C> take(long untilNs) throws InterruptedException, TimeoutException {
         Kept<C> last = kept;
         if (last != null && System.nanoTime() - last.untilNs() < 0) {
-            open.read(() -> last); // who is closed has nothing to say
+            open.read(() -> last); // Throws if the partition was closed.
             return counted(last);
         }
         if (!one.tryAcquire(untilNs - System.nanoTime(), TimeUnit.NANOSECONDS)) {
@@ -94,7 +91,7 @@ public final class RowCounts<C> {
 
     private static <C> Counted<C> orLate(@Nullable Kept<C> last) throws TimeoutException {
         if (last == null) {
-            throw new TimeoutException("counting goes on");
+            throw new TimeoutException("the first count is still in progress");
         }
         return counted(last);
     }
@@ -109,7 +106,9 @@ public final class RowCounts<C> {
         private Bytes next = table;
         private long workedNs;
 
-        /** Goes on over some rows; returns whether it has come to the end. */
+        /**
+ * Scans the next rows and returns whether the scan is complete.
+ */
         boolean step() {
             long stepNs = System.nanoTime();
             int[] left = {ROWS_PER_STEP};

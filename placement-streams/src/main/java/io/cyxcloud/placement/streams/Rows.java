@@ -14,16 +14,19 @@ import org.apache.kafka.streams.state.KeyValueStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows in one partition's store. Written by the task's thread only; read by any thread, under the
- * guard of {@link OpenPartition#read}.
+ * Typed access to the rows in one partition's store. Only the task's thread writes. Any thread may read within {@link OpenPartition#read}.
  */
 final class Rows {
-    /** Most are of some 100 bytes; decoded they take a few times that. */
+    /**
+ * Most rows have about 100 bytes, and a few times that when decoded.
+ */
     private static final int KEPT_MAX = 10_000;
 
     private static final long KEPT_BYTES_MAX = 4 << 20;
 
-    /** A row, empty where there is none, and the bytes it was decoded from. */
+    /**
+ * A decoded row, empty if the row does not exist, and its encoded size.
+ */
     private record Kept(Optional<Object> row, int bytes) {}
 
     private final KeyValueStore<Bytes, byte[]> store;
@@ -41,17 +44,16 @@ final class Rows {
     }
 
     /**
-     * As {@link #find}, for a row that most commands and reads need: what was read is kept in
-     * memory. Always with the same codec for a key.
-     */
-    @SuppressWarnings("unchecked") // what the same codec decoded
+ * Like {@link #find}, but caches the result. Use it for rows that most commands and reads need. A key must always be read with the same codec.
+ */
+    @SuppressWarnings("unchecked") // The cached value was decoded by the same codec.
     <T> @Nullable T findKept(AvroCodec<T> codec, Bytes key) {
         Kept known = kept.get(key);
         if (known == null) {
             if (kept.size() >= KEPT_MAX || keptBytes.get() >= KEPT_BYTES_MAX) {
                 return find(codec, key);
             }
-            // what is read while a writer writes is in the map before that writer lets go of it
+            // The atomic load ensures that a concurrent writer's invalidation comes after it.
             known = kept.computeIfAbsent(key, _ -> keep(codec, key));
         }
         return (T) known.row().orElse(null);
@@ -66,7 +68,9 @@ final class Rows {
         return new Kept(Optional.of(codec.decode(row)), row.length);
     }
 
-    /** A row that is all key. */
+    /**
+ * Writes a row with an empty value.
+ */
     void mark(Bytes key) {
         write(key, new byte[0]);
     }
@@ -87,13 +91,17 @@ final class Rows {
         write(key, null);
     }
 
-    /** The last offset applied of a source topic; -1 before the first. */
+    /**
+ * Returns the last applied offset of a source topic, or -1 if there is none.
+ */
     long position(int source) {
         byte[] offset = store.get(StoreKeys.position(source));
         return offset == null ? -1 : ByteBuffer.wrap(offset).getLong();
     }
 
-    /** The log's time at the position of a source topic, Unix ms; 0 when it is not kept. */
+    /**
+ * Returns the log time at a source topic's position in Unix ms, or 0 if none is stored.
+ */
     long timeMs(int source) {
         byte[] position = store.get(StoreKeys.position(source));
         return position == null || position.length < 16 ? 0 : ByteBuffer.wrap(position).getLong(8);
@@ -109,7 +117,9 @@ final class Rows {
         write(StoreKeys.position(source), ByteBuffer.allocate(8).putLong(offset).array());
     }
 
-    /** Up to which command what follows was told before the store began; -1 when it was not. */
+    /**
+ * Returns the offset of the last command whose events were emitted before this store was created, or -1 if there is none.
+ */
     long told() {
         byte[] offset = store.get(StoreKeys.told());
         return offset == null ? -1 : ByteBuffer.wrap(offset).getLong();
@@ -119,7 +129,9 @@ final class Rows {
         write(StoreKeys.told(), ByteBuffer.allocate(8).putLong(offset).array());
     }
 
-    /** Has changes told to a walk, until it is null again. */
+    /**
+ * Registers the digest scan that is notified of row changes. Null unregisters it.
+ */
     void follow(@Nullable DigestWalk now) {
         walk = now;
     }
@@ -136,7 +148,9 @@ final class Rows {
         return empty[0];
     }
 
-    /** Rows from {@code from} up to before {@code end}, for as long as the visitor says true. */
+    /**
+ * Visits the rows from {@code from} (inclusive) to {@code end} (exclusive) until the visitor returns false.
+ */
     void scan(Bytes from, Bytes end, BiPredicate<Bytes, byte[]> visitor) {
         if (from.compareTo(end) >= 0) {
             return;
@@ -151,7 +165,9 @@ final class Rows {
         }
     }
 
-    /** The same backwards: from the row before {@code end} down to {@code from}. */
+    /**
+ * Like {@link #scan}, but in descending key order.
+ */
     void scanBack(Bytes from, Bytes end, BiPredicate<Bytes, byte[]> visitor) {
         if (from.compareTo(end) >= 0) {
             return;

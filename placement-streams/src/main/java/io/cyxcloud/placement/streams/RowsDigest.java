@@ -6,9 +6,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * A digest of a set of rows to which rows can be added and from which they can be taken: the sum of
- * their SHA-256, word by word. It finds rows that differ by a fault; it is no proof against
- * somebody who looks for two sets with one sum. For one thread at a time.
+ * An incremental digest of a set of rows: the word-wise sum of their SHA-256 hashes. Rows can be added and removed. It detects accidental differences, but is not secure against deliberately constructed collisions. Not thread-safe.
  */
 final class RowsDigest {
     private static final int WORDS = 4;
@@ -51,7 +49,7 @@ final class RowsDigest {
     }
 
     private void change(byte[] key, byte[] row, int sign) {
-        // the key's length first: a byte must not wander from the key into the row
+        // Prefix the key length, so that the boundary between key and row is unambiguous.
         sha.update((byte) (key.length >> 8));
         sha.update((byte) key.length);
         sha.update(key);

@@ -7,8 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The checksums of the references and releases that an object partition's commands imply, one for
- * each chunk partition; see {@link ReferenceChecksum}. For the task's thread.
+ * The checksums of the references and releases that an object partition's commands imply, one for each chunk partition; see {@link ReferenceChecksum}. Confined to the task's thread.
  */
 final class SentReferences {
     private final Rows rows;

@@ -18,8 +18,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The partitions that this process serves at the moment, by table: where tasks and queries meet.
- * Tasks open and close, queries look up. Thread-safe.
+ * A registry of the partitions that this process currently serves, by table. Stream tasks open and close partitions, and queries look them up. Thread-safe.
  */
 public final class ServedPartitions {
     private static final AvroCodec<BucketReply> BUCKET_REPLY = AvroCodec.strict(BucketReply.class);
@@ -38,27 +37,37 @@ public final class ServedPartitions {
         return evidence;
     }
 
-    /** Throws {@link NotServedException} when it is not here. */
+    /**
+ * Returns a bucket partition, or throws {@link NotServedException} if it is not served here.
+ */
     public BucketView bucket(int partition) {
         return served(buckets.get(partition), partition);
     }
 
-    /** Throws {@link NotServedException} when it is not here. */
+    /**
+ * Returns an object partition, or throws {@link NotServedException} if it is not served here.
+ */
     public ObjectView object(int partition) {
         return served(objects.get(partition), partition);
     }
 
-    /** Throws {@link NotServedException} when it is not here. */
+    /**
+ * Returns a chunk partition, or throws {@link NotServedException} if it is not served here.
+ */
     public ChunkView chunk(int partition) {
         return served(chunks.get(partition), partition);
     }
 
-    /** Throws {@link NotServedException} when it is not here. */
+    /**
+ * Returns an identity partition, or throws {@link NotServedException} if it is not served here.
+ */
     public IdentityView identity(int partition) {
         return served(identities.get(partition), partition);
     }
 
-    /** Throws {@link NotServedException} when it is not here. */
+    /**
+ * Returns a partition's digester, or throws {@link NotServedException} if it is not served here.
+ */
     public DigestTaker digests(MetadataTable table, int partition) {
         return switch (table) {
             case BUCKETS -> bucket(partition).digests();
@@ -68,7 +77,9 @@ public final class ServedPartitions {
         };
     }
 
-    /** Returns a partition of any table; throws {@link NotServedException} if it is not here. */
+    /**
+ * Returns a partition of any table, or throws {@link NotServedException} if it is not served here.
+ */
     public OpenPartition<?> open(MetadataTable table, int partition) {
         return switch (table) {
             case BUCKETS -> bucket(partition).open();
@@ -92,7 +103,9 @@ public final class ServedPartitions {
         return inputs;
     }
 
-    /** The partitions of a table that are here, and the last offset applied of each. */
+    /**
+ * Returns the last applied offset of each served partition of a table.
+ */
     public Map<Integer, Long> applied(MetadataTable table) {
         Map<Integer, Long> applied = new TreeMap<>();
         switch (table) {
@@ -117,8 +130,9 @@ public final class ServedPartitions {
     }
 
     /**
-     * @param rowsAsOfMax rows that a listing of the past looks at before it says how far it came
-     */
+ * Opens an object partition.
+ * @param rowsAsOfMax the number of rows that an as-of listing examines before it returns a partial page
+ */
     ObjectView openObjects(int partition, Rows rows, long horizonMs, int rowsAsOfMax) {
         ObjectView view =
                 new ObjectView(
@@ -139,8 +153,9 @@ public final class ServedPartitions {
     }
 
     /**
-     * @param away the nodes whose shards do not count or leave; asked by any thread
-     */
+ * Opens a chunk partition.
+ * @param away supplies the down and draining nodes; called from any thread
+ */
     ChunkView openChunks(int partition, Rows rows, Supplier<NodesAway> away) {
         ChunkView view =
                 new ChunkView(
@@ -152,7 +167,9 @@ public final class ServedPartitions {
         return view;
     }
 
-    /** Only this view: another may have been opened since. */
+    /**
+ * Closes and unregisters only this view, because a newer one may have been opened since.
+ */
     void close(BucketView view) {
         buckets.remove(view.open().partition(), view);
         view.open().close();

@@ -17,66 +17,63 @@ import java.util.UUID;
 import org.apache.kafka.common.utils.Bytes;
 
 /**
- * Keys of store rows. The first byte is the table, so that one store, one changelog and one write
- * order hold a partition's rows and the position up to which they are folded.
- *
+ * Builds and parses the keys of store rows. The first byte selects the table, so that a partition's rows and its applied
+ * offsets share one store, one changelog and one write order.
+ * 
  * <pre>
- * 0x00 source                                     position: offset applied of source topic no.
+ * 0x00 source                                     applied offset of the source topic
  * 0x00 0x40+source                                offset and checksum of the last record applied
  * 0x00 0x7e                                       offset of the last command that had events
- * 0x00 0x7f                                       offset up to which the events of a store that
- *                                                 was lost are in the log
- * 'A'                                             how the last operators' orders were answered
+ * 0x00 0x7f                                       offset up to which events were emitted before
+ *                                                 this store was created
+ * 'A'                                             responses to recent admin commands
  * 'B'  escaped-owner name                         index of buckets by owner; no value
- * 'C'  [escaped-owner]                            number of buckets of the owner, or of the cluster
+ * 'C'  [escaped-owner]                            bucket count of the owner or of the cluster
  * 'E'  kind name                                  policies, groups, roles; kind: U, G, R or P
  * 'K'                                             log time's distance from the brokers' clock
- * 'L'  bucket(16)                                 the bucket's lifecycle
- * 'N'  bucket(16)                                 whom the bucket notifies
+ * 'L'  bucket(16)                                 lifecycle configuration
+ * 'N'  bucket(16)                                 notification configuration
  * 'R'  partition(4)                               checksum of the references sent to, or received
  *                                                 from, that partition
- * 'S'  bucket(16)                                 how much is stored in the bucket
+ * 'S'  bucket(16)                                 stored size of the bucket
  * 'T'  partition(4)                               latest history trim of an object partition
  * 'W'                                             a scan for trimmed streams is pending; no value
- * 'Y'                                             before when history was trimmed, Unix ms
- * 'X'  bucket(16) escaped-key                     when something of the key was erased last
- * 'a'  access-key                                 whose it is
+ * 'Y'                                             history trim cutoff, Unix ms
+ * 'X'  bucket(16) escaped-key                     time of the key's latest erasure
+ * 'a'  access-key                                 owner of the access key
  * 'b'  name                                       bucket
  * 'c'  stream(16) index(4)                        chunk
  * 'd'  escaped-name setting                       configuration document of a bucket
  * 'e'  name                                       user
- * 'g'                                             nodes whose shards do not count, and those whose
- *                                                 shards leave
- * 'h'  escaped-node stream(16)                    stream of which the node has a shard, or had or
- *                                                 was to have one; no value
- * 'i'  bucket(16) escaped-key ~sequence(8)        sealed bytes of a small object's version
- * 'f'  partition(4)                               how far an object partition is folded
- * 'j'  bucket(16) escaped-key version(16)         sealed bytes of a version that is gone
- * 'k'  bucket(16) escaped-key until(8) offset(8)  what was current until a command
- * 'l'  command(16)                                how a recent identity command was decided
+ * 'g'                                             down and draining nodes
+ * 'h'  escaped-node stream(16)                    index of streams with a current, former or
+ *                                                 planned shard on the node; no value
+ * 'i'  bucket(16) escaped-key ~sequence(8)        inline ciphertext of a small object's version
+ * 'f'  partition(4)                               watermark of an object partition
+ * 'j'  bucket(16) escaped-key version(16)         inline ciphertext of a removed version
+ * 'k'  bucket(16) escaped-key until(8) offset(8)  history row, superseded by that command
+ * 'l'  command(16)                                reply to a recent identity command
  * 'm'                                             cluster map
- * 'n'  bucket(16) escaped-key                     sequence of the null version that lies in 'v'
- * 'o'  bucket(16) key                             current version, when it is an object; UTF-8, so
- *                                                 a scan is S3's order
+ * 'n'  bucket(16) escaped-key                     sequence of the null version, if it is in 'v'
+ * 'o'  bucket(16) key                             current version, if it is an object; UTF-8, so
+ *                                                 scans are in S3 order
  * 'p'  bucket(16) escaped-key upload(16) part(2)  part
- * 'q'  due(8) stream(16)                          stream that is due then; no value
- * 'r'  bucket(16)                                 the bucket's rules
- * 's'  bucket(16)                                 seal
+ * 'q'  due(8) stream(16)                          index of streams by due time; no value
+ * 'r'  bucket(16)                                 bucket rules
+ * 's'  bucket(16)                                 bucket fence
  * 't'  stream(16)                                 stream
  * 'u'  bucket(16) escaped-key upload(16)          upload
- * 'v'  bucket(16) escaped-key ~sequence(8)        versions behind the current one, and delete
- *                                                 markers; the newest first
- * 'w'  node                                       walk over what the node holds
- * 'x'  until(8) row-key                           row of 'k' or 'j', to be forgotten; no value
- * 'y'                                             before when history was forgotten, Unix ms
- * 'z'  offset(8) command(16)                      where the command in 'l' was decided; no value
+ * 'v'  bucket(16) escaped-key ~sequence(8)        noncurrent versions and delete markers, newest
+ *                                                 first
+ * 'w'  node                                       position of the scan over the node's chunks
+ * 'x'  until(8) row-key                           purge index for 'k' and 'j'; no value
+ * 'y'                                             history purge cutoff, Unix ms
+ * 'z'  offset(8) command(16)                      index of 'l' by offset; no value
  * </pre>
- *
- * A version is in 'o' or in 'v', never in both: the newest is in 'o', unless it is a delete marker.
- * So a listing of objects reads neither old versions nor the keys that are deleted.
- *
- * <p>An escaped key has 0x00 as 0x00 0xFF and ends with 0x00 0x00, so that the order stays that of
- * the keys although something follows.
+ * 
+ * <p>A version is in either 'o' or 'v', never both. The newest version is in 'o' unless it is a delete marker. An object listing therefore reads neither noncurrent versions nor deleted keys.
+ * 
+ * <p>An escaped key encodes 0x00 as 0x00 0xFF and ends with 0x00 0x00, which preserves key order when more fields follow.
  */
 final class StoreKeys {
     static final char USERS = 'e';
@@ -85,7 +82,9 @@ final class StoreKeys {
     static final char SIZES = 'S';
     static final char DECIDED_AT = 'z';
 
-    /** No source topic has this number. */
+    /**
+ * A position index that no source topic uses.
+ */
     private static final int TOLD = 0x7f;
 
     private static final int LAST_EMITTED = 0x7e;
@@ -100,7 +99,9 @@ final class StoreKeys {
         return Bytes.wrap(new byte[] {0, (byte) source});
     }
 
-    /** Up to which command a new store's events are in the log from before. */
+    /**
+ * Returns the key of the offset up to which events were emitted before this store was created.
+ */
     static Bytes told() {
         return position(TOLD);
     }
@@ -113,7 +114,9 @@ final class StoreKeys {
         return position(LAST_EMITTED);
     }
 
-    /** Whether the row describes the topics that a running task reads and writes, not metadata. */
+    /**
+ * Returns whether the row describes the topics that a running task reads and writes, rather than metadata.
+ */
     static boolean isOfTask(Bytes key) {
         return isPosition(key) && key.get()[1] >= FIRST_ANCHOR;
     }
@@ -146,7 +149,9 @@ final class StoreKeys {
         return new Builder(USERS).text(name).key();
     }
 
-    /** All of a kind, in front of their names. */
+    /**
+ * Returns the key prefix of all entities of a kind.
+ */
     static Bytes entities(EntityKind kind) {
         return new Builder(ENTITIES).letter(kind).key();
     }
@@ -167,12 +172,16 @@ final class StoreKeys {
         return new Builder(DECIDED_AT).number(offset).uuid(command.value()).key();
     }
 
-    /** Everything that was decided before an offset. */
+    /**
+ * Returns the exclusive upper bound of the index keys of decisions before an offset.
+ */
     static Bytes decidedBefore(long offset) {
         return new Builder(DECIDED_AT).number(offset).key();
     }
 
-    /** The command of a row that says where it was decided. */
+    /**
+ * Extracts the command id from a key built by {@link #decidedAt}.
+ */
     static CommandId decidedCommand(Bytes row) {
         ByteBuffer key = ByteBuffer.wrap(row.get(), 1 + Long.BYTES, UUID_BYTES);
         return new CommandId(new UUID(key.getLong(), key.getLong()));
@@ -182,12 +191,16 @@ final class StoreKeys {
         return new Builder('c').uuid(stream.value()).number(index, 4).key();
     }
 
-    /** All chunks of a stream. */
+    /**
+ * Returns the key prefix of all chunks of a stream.
+ */
     static Bytes chunks(StreamId stream) {
         return new Builder('c').uuid(stream.value()).key();
     }
 
-    /** The chunk index of a chunk's row key. */
+    /**
+ * Extracts the chunk index from a chunk key.
+ */
     static int chunkIndex(Bytes row) {
         return ByteBuffer.wrap(row.get()).getInt(1 + UUID_BYTES);
     }
@@ -196,18 +209,24 @@ final class StoreKeys {
         return new Builder('q').number(dueMs).uuid(stream.value()).key();
     }
 
-    /** Everything that is due before this time. */
+    /**
+ * Returns the exclusive upper bound of the keys of streams that are due before a time.
+ */
     static Bytes dueBefore(long dueMs) {
         return new Builder('q').number(dueMs).key();
     }
 
-    /** The stream of a due row's key. */
+    /**
+ * Extracts the stream id from a due index key.
+ */
     static StreamId dueStream(Bytes row) {
         ByteBuffer key = ByteBuffer.wrap(row.get(), 1 + Long.BYTES, UUID_BYTES);
         return new StreamId(new UUID(key.getLong(), key.getLong()));
     }
 
-    /** Since when a due row's stream is due, Unix ms. */
+    /**
+ * Extracts the due time in Unix ms from a due index key.
+ */
     static long dueMs(Bytes row) {
         return ByteBuffer.wrap(row.get()).getLong(1);
     }
@@ -228,12 +247,16 @@ final class StoreKeys {
         return new Builder('h').escaped(node.value()).uuid(stream.value()).key();
     }
 
-    /** All streams of a node: a prefix of their row keys. */
+    /**
+ * Returns the key prefix of all streams on a node.
+ */
     static Bytes heldBy(NodeId node) {
         return new Builder('h').escaped(node.value()).key();
     }
 
-    /** The stream of a row that {@link #held} is the key of. */
+    /**
+ * Extracts the stream id from a key built by {@link #held}.
+ */
     static StreamId heldStream(Bytes row) {
         ByteBuffer key = ByteBuffer.wrap(row.get(), row.get().length - UUID_BYTES, UUID_BYTES);
         return new StreamId(new UUID(key.getLong(), key.getLong()));
@@ -243,7 +266,9 @@ final class StoreKeys {
         return new Builder('w').text(node.value()).key();
     }
 
-    /** The node of a walk's row key. */
+    /**
+ * Extracts the node id from a node scan key.
+ */
     static NodeId walkNode(Bytes row) {
         byte[] bytes = row.get();
         return new NodeId(new String(bytes, 1, bytes.length - 1, StandardCharsets.UTF_8));
@@ -265,13 +290,17 @@ final class StoreKeys {
         return new Builder('o').uuid(bucket.value()).text(key).key();
     }
 
-    /** The bucket of a row key that begins with it, such as an object's. */
+    /**
+ * Extracts the bucket id from a key that starts with one, such as an object's.
+ */
     static BucketId bucketOf(Bytes row) {
         ByteBuffer bytes = ByteBuffer.wrap(row.get(), 1, UUID_BYTES);
         return new BucketId(new UUID(bytes.getLong(), bytes.getLong()));
     }
 
-    /** The object key of a row key. */
+    /**
+ * Extracts the object key from the key of a current version.
+ */
     static String objectKey(Bytes row) {
         byte[] bytes = row.get();
         return new String(
@@ -302,7 +331,9 @@ final class StoreKeys {
         return new Builder('N').uuid(bucket.value()).key();
     }
 
-    /** Where the null version of a key is, when it is not current. */
+    /**
+ * Returns the key of the row that stores the sequence of a noncurrent null version.
+ */
     static Bytes nullVersion(BucketId bucket, String key) {
         return new Builder('n').uuid(bucket.value()).escaped(key).key();
     }
@@ -339,7 +370,9 @@ final class StoreKeys {
         return new Builder('y').key();
     }
 
-    /** What was current until a command, the log's time of which is given in Unix ms. */
+    /**
+ * Returns the key of the history row that was superseded by the command at {@code offset} and log time {@code untilMs} (Unix ms).
+ */
     static Bytes history(BucketId bucket, String key, long untilMs, long offset) {
         return new Builder('k')
                 .uuid(bucket.value())
@@ -349,7 +382,9 @@ final class StoreKeys {
                 .key();
     }
 
-    /** The first that may have been current after a time. */
+    /**
+ * Returns the lowest key of a history row that was superseded after {@code timeMs}.
+ */
     static Bytes historyAfter(BucketId bucket, String key, long timeMs) {
         return history(bucket, key, timeMs + 1, 0);
     }
@@ -358,17 +393,23 @@ final class StoreKeys {
         return new Builder('k').uuid(bucket.value()).escaped(key).key();
     }
 
-    /** History of keys that begin with {@code prefix}. */
+    /**
+ * Returns the key prefix of the history of all object keys that start with {@code prefix}.
+ */
     static Bytes historyOfPrefix(BucketId bucket, String prefix) {
         return open(historyOfKey(bucket, prefix));
     }
 
-    /** The object key of a history row's key. */
+    /**
+ * Extracts the object key from a history key.
+ */
     static String historyKey(Bytes row) {
         return escapedKey(row, 2 * Long.BYTES);
     }
 
-    /** Until when a history row was current, Unix ms. */
+    /**
+ * Extracts the time at which a history row was superseded, in Unix ms.
+ */
     static long historyUntilMs(Bytes row) {
         byte[] bytes = row.get();
         return ByteBuffer.wrap(bytes).getLong(bytes.length - 2 * Long.BYTES);
@@ -382,12 +423,16 @@ final class StoreKeys {
         return new Builder('X').uuid(bucket.value()).escaped(key).key();
     }
 
-    /** That a row of history is to be forgotten a horizon after it was superseded. */
+    /**
+ * Returns the index key that schedules a history row for purging once it leaves the history window.
+ */
     static Bytes forgotten(long untilMs, Bytes row) {
         return new Builder('x').number(untilMs).bytes(row.get()).key();
     }
 
-    /** Everything that was superseded before a time. */
+    /**
+ * Returns the exclusive upper bound of the purge entries of rows superseded before a time.
+ */
     static Bytes forgottenBefore(long untilMs) {
         return new Builder('x').number(untilMs).key();
     }
@@ -396,22 +441,30 @@ final class StoreKeys {
         return ByteBuffer.wrap(row.get()).getLong(1);
     }
 
-    /** The row that is to be forgotten. */
+    /**
+ * Extracts the key of the row to purge from a purge entry.
+ */
     static Bytes forgottenRow(Bytes row) {
         return Bytes.wrap(Arrays.copyOfRange(row.get(), 1 + Long.BYTES, row.get().length));
     }
 
-    /** All versions of a key behind its current one: a prefix of their row keys. */
+    /**
+ * Returns the key prefix of all noncurrent versions of an object key.
+ */
     static Bytes versionsOfKey(BucketId bucket, String key) {
         return new Builder('v').uuid(bucket.value()).escaped(key).key();
     }
 
-    /** Versions of keys that begin with {@code prefix}. */
+    /**
+ * Returns the key prefix of the noncurrent versions of all object keys that start with {@code prefix}.
+ */
     static Bytes versionsOfPrefix(BucketId bucket, String prefix) {
         return open(versionsOfKey(bucket, prefix));
     }
 
-    /** The object key of a version's row key. */
+    /**
+ * Extracts the object key from the key of a noncurrent version.
+ */
     static String versionKey(Bytes row) {
         return escapedKey(row, SEQUENCE_BYTES);
     }
@@ -428,17 +481,23 @@ final class StoreKeys {
         return new Builder('u').uuid(bucket.value()).escaped(key).key();
     }
 
-    /** Uploads of keys that begin with {@code prefix}. */
+    /**
+ * Returns the key prefix of the uploads of all object keys that start with {@code prefix}.
+ */
     static Bytes uploadsOfPrefix(BucketId bucket, String prefix) {
         return open(uploadsOfKey(bucket, prefix));
     }
 
-    /** The object key of an upload's row key. */
+    /**
+ * Extracts the object key from an upload key.
+ */
     static String uploadKey(Bytes row) {
         return escapedKey(row, UUID_BYTES);
     }
 
-    /** Without the end mark. */
+    /**
+ * Removes the two-byte terminator from a key that ends with an escaped string.
+ */
     private static Bytes open(Bytes escaped) {
         return Bytes.wrap(Arrays.copyOf(escaped.get(), escaped.get().length - 2));
     }
@@ -449,7 +508,7 @@ final class StoreKeys {
         for (int i = 1 + UUID_BYTES; i < bytes.length - bytesAfter - 2; i++) {
             key.write(bytes[i]);
             if (bytes[i] == 0) {
-                i++; // its escape
+                i++; // Skip the escape byte.
             }
         }
         return key.toString(StandardCharsets.UTF_8);
@@ -464,12 +523,16 @@ final class StoreKeys {
                 .key();
     }
 
-    /** All configuration documents of a bucket: a prefix of their row keys. */
+    /**
+ * Returns the key prefix of all configuration documents of a bucket.
+ */
     static Bytes settings(String name) {
         return new Builder('d').escaped(name).key();
     }
 
-    /** All rows of a bucket in a table: a prefix of their row keys. */
+    /**
+ * Returns the key prefix of all rows of a bucket in a table.
+ */
     static Bytes ofBucket(char table, BucketId bucket) {
         return new Builder(table).uuid(bucket.value()).key();
     }
@@ -478,18 +541,22 @@ final class StoreKeys {
         return new Builder(table).key();
     }
 
-    /** The first key after all that begin with {@code prefix}. */
+    /**
+ * Returns the lowest key that sorts after every key that starts with {@code prefix}.
+ */
     static Bytes after(Bytes prefix) {
         byte[] end = prefix.get().clone();
         int last = end.length - 1;
         while (end[last] == (byte) 0xFF) {
-            last--; // the table byte is ASCII: this ends
+            last--; // Terminates, because the table byte is ASCII.
         }
         end[last]++;
         return Bytes.wrap(Arrays.copyOf(end, last + 1));
     }
 
-    /** The very next key. */
+    /**
+ * Returns the immediate successor of a key.
+ */
     static Bytes next(Bytes key) {
         return Bytes.wrap(Arrays.copyOf(key.get(), key.get().length + 1));
     }

@@ -9,9 +9,7 @@ import io.cyxcloud.events.value.BucketId;
 import java.util.Collection;
 
 /**
- * How much of each bucket a partition has. It follows from the rows of versions and parts, and is
- * kept beside them, since there may be too many to be counted whenever a quota is looked at. A
- * bucket without a row has nothing in this partition.
+ * Maintains each bucket's stored size in one partition. The size is derivable from the version and part rows, but there may be too many of those to count for every quota check. A bucket without a row has no data in this partition.
  */
 final class StoredSizes {
     private static final AvroCodec<StoredSize> SIZE = AvroCodec.strict(StoredSize.class);
@@ -27,7 +25,9 @@ final class StoredSizes {
         return known == null ? StoredSize.NONE : known;
     }
 
-    /** To be called before the rows change. */
+    /**
+ * Adds a delta to a bucket's size. Call it before the rows change.
+ */
     void add(BucketId bucket, StoredSize change) {
         if (!change.equals(StoredSize.NONE)) {
             rows.put(SIZE, StoreKeys.storedSize(bucket), of(bucket).plus(change));

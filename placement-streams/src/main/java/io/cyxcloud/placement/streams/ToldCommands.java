@@ -3,8 +3,7 @@ package io.cyxcloud.placement.streams;
 import java.util.function.LongSupplier;
 
 /**
- * Up to which command a task's events are in the log although its store is new. Those commands are
- * folded again, and nothing is told of them a second time. For the task's thread.
+ * Tracks the commands whose events were already in the log when a task's store was created. Those commands are folded again, but their events are not emitted a second time. Confined to the task's thread.
  */
 final class ToldCommands {
     private final Rows rows;
@@ -13,14 +12,17 @@ final class ToldCommands {
     private long upTo;
 
     /**
-     * @param lastTold asked once in a store's life, with its first command
-     */
+ * Creates a tracker.
+ * @param lastTold queried once in the life of a store, at its first command
+ */
     ToldCommands(Rows rows, LongSupplier lastTold) {
         this.rows = rows;
         this.lastTold = lastTold;
     }
 
-    /** Whether what follows from the command is told. To be asked before its rows are written. */
+    /**
+ * Returns whether the command's events are already in the log. Call it before the command's rows are written.
+ */
     boolean has(long offset) {
         if (!known) {
             if (rows.position(0) < 0) {

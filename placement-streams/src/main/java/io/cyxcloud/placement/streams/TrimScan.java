@@ -14,12 +14,9 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies history trims to the streams of one chunk partition. A released stream waits in the due
- * index until its horizon ends. After a trim this class scans that index in bounded steps, and
- * makes the trimmed streams due at once; {@link GarbageSweep} deletes them.
- *
- * <p>Which streams a trim covers follows from the log alone. The scan only decides when they are
- * found, and starts again after a restart. For the task's thread.
+ * Applies history trims to the streams of one chunk partition. A released stream waits in the due index until it leaves the history window. After a trim, this class scans that index in bounded steps and makes the trimmed streams due immediately; {@link GarbageSweep} deletes them.
+ * 
+ * <p>The log alone determines which streams a trim covers. The scan affects only when they are found, and starts again after a restart. Confined to the task's thread.
  */
 final class TrimScan {
     private static final AvroCodec<HistoryTrimmed> TRIM = AvroCodec.strict(HistoryTrimmed.class);
@@ -61,7 +58,9 @@ final class TrimScan {
         cursor = StoreKeys.dueBefore(0);
     }
 
-    /** The row after the trims so far. For changes that may move a stream behind the cursor. */
+    /**
+ * Returns the row with all trims so far applied. Use it for changes that may move a stream behind the scan's cursor.
+ */
     StreamRow applyTo(StreamRow row) {
         return StreamFold.trimmed(row, trims);
     }

@@ -17,9 +17,13 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import org.apache.kafka.common.utils.Bytes;
 
-/** Where a listing of versions begins, and what it shows of a row. */
+/**
+ * Computes where a version listing starts, and converts rows to listing entries.
+ */
 final class VersionScan {
-    /** First row keys of the two walks. */
+    /**
+ * The first row keys of the scans over current and noncurrent versions.
+ */
     record Start(Bytes currents, Bytes olders) {}
 
     private final VersionTables versions;
@@ -28,7 +32,9 @@ final class VersionScan {
         this.versions = new VersionTables(rows);
     }
 
-    /** Where a page begins that has a key marker. */
+    /**
+ * Returns the start of a page whose query has a key marker.
+ */
     Start start(VersionsQuery query, ListQuery like) {
         BucketId bucket = query.bucket();
         String key = query.keyMarker();
@@ -56,7 +62,9 @@ final class VersionScan {
         return Pages.item(listed(key, VersionTables.OBJECT.decode(row), true));
     }
 
-    /** For one walk: what it shows of rows behind the current ones. */
+    /**
+ * Returns a stateful function that converts the noncurrent rows of a single scan to listing items.
+ */
     BiFunction<String, byte[], Item<ListedVersion>> older(BucketId bucket) {
         String[] lastKey = {null};
         return (key, bytes) -> {
@@ -71,7 +79,9 @@ final class VersionScan {
         };
     }
 
-    /** The place of a marker; none for a null version that is gone. */
+    /**
+ * Returns the sequence of a version marker, or empty for a null version that no longer exists.
+ */
     private Optional<Long> sequence(BucketId bucket, String key, VersionName marker) {
         return switch (marker) {
             case ExactVersion exact -> Optional.of(exact.sequence());

@@ -36,8 +36,7 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The versions of keys in one partition, on {@link Rows}. The bytes of inline bodies lie apart from
- * the rows, under the version's number, so that a row may move without them.
+ * Stores the object versions of one partition in {@link Rows}. Inline bytes are stored separately under the version's sequence, so a row can move between tables without them.
  */
 final class VersionTables {
     static final AvroCodec<ObjectRow> OBJECT = AvroCodec.strict(ObjectRow.class);
@@ -57,17 +56,23 @@ final class VersionTables {
         return history;
     }
 
-    /** The current version without the bytes of an inline body; null when it is no object. */
+    /**
+ * Returns the current version without inline bytes, or null if there is none or it is a delete marker.
+ */
     @Nullable ObjectRow current(BucketId bucket, String key) {
         return rows.find(OBJECT, StoreKeys.object(bucket, key));
     }
 
-    /** A version that is not current, or a delete marker; without bytes either. */
+    /**
+ * Returns a noncurrent version or a delete marker, without inline bytes.
+ */
     @Nullable VersionRow older(BucketId bucket, String key, long sequence) {
         return rows.find(VERSION, StoreKeys.version(bucket, key, sequence));
     }
 
-    /** What lies behind the current version and the command can touch; see {@link ObjectState}. */
+    /**
+ * Loads the noncurrent versions that the command can affect; see {@link ObjectState}.
+ */
     SortedMap<Long, VersionRow> olderFor(ForKey command, @Nullable ObjectRow current) {
         BucketId bucket = command.bucket();
         String key = command.key();
@@ -90,7 +95,9 @@ final class VersionTables {
         return ObjectState.newestFirst(found);
     }
 
-    /** What the command has to know of the past. */
+    /**
+ * Loads the part of the key's history that the command needs.
+ */
     PastVersions pastFor(ForKey command) {
         BucketId bucket = command.bucket();
         String key = command.key();
@@ -103,7 +110,9 @@ final class VersionTables {
                 : PastVersions.UNKNOWN;
     }
 
-    /** The next newer ones, as many as a lifecycle rule can ask for, and what they follow. */
+    /**
+ * Returns the versions directly newer than the named one, one more than a lifecycle rule can retain.
+ */
     private List<VersionRow> newerThan(BucketId bucket, String key, VersionName named) {
         Optional<Long> sequence =
                 switch (named) {
@@ -122,7 +131,9 @@ final class VersionTables {
         return newer;
     }
 
-    /** The current version, delete markers included. */
+    /**
+ * Returns the current version, which may be a delete marker.
+ */
     @Nullable VersionRow newest(BucketId bucket, String key) {
         ObjectRow current = current(bucket, key);
         if (current != null) {
@@ -132,7 +143,9 @@ final class VersionTables {
         return first.isEmpty() ? null : first.getFirst();
     }
 
-    /** The version of this name, the current one when it is null; with its bytes. */
+    /**
+ * Returns the named version, or the current one if {@code name} is null, including inline bytes.
+ */
     @Nullable VersionRow find(BucketId bucket, String key, @Nullable VersionName name) {
         ObjectRow current = current(bucket, key);
         VersionRow found =
@@ -153,14 +166,16 @@ final class VersionTables {
                 || (name instanceof ExactVersion exact && !exact.id().equals(found.id()))) {
             return null;
         }
-        // a row and its bytes are written one after the other, and read so
+        // A row and its inline bytes are written, and read, in two steps.
         return switch (found) {
             case ObjectRow row -> withBytes(bucket, key, row);
             case MarkerRow marker -> marker;
         };
     }
 
-    /** The row with the bytes of its body, if that is inline. */
+    /**
+ * Returns the row with its inline bytes loaded, if it has an inline body.
+ */
     ObjectRow withBytes(BucketId bucket, String key, ObjectRow row) {
         return switch (row.version().body()) {
             case Streamed _ -> row;
@@ -168,14 +183,16 @@ final class VersionTables {
             case Inline inline -> {
                 byte[] sealed = rows.findBytes(StoreKeys.inline(bucket, key, row.sequence()));
                 if (sealed == null) {
-                    throw new IllegalStateException("the bytes of " + key + " are not there");
+                    throw new IllegalStateException("the inline bytes of " + key + " are missing");
                 }
                 yield row.withVersion(row.version().withBody(with(inline, sealed)));
             }
         };
     }
 
-    /** The object that was current at a time of the log, Unix ms; with its bytes. */
+    /**
+ * Returns the object that was current at a log time in Unix ms, including inline bytes.
+ */
     @Nullable ObjectRow findAsOf(BucketId bucket, String key, long timeMs) {
         ObjectRow current = current(bucket, key);
         if (current != null && current.sinceMs() <= timeMs) {
@@ -186,7 +203,7 @@ final class VersionTables {
             return past;
         }
         byte[] sealed = history.bytes(bucket, key, past.id());
-        return sealed == null // the version is still there, behind another
+        return sealed == null // The version still exists as a noncurrent version.
                 ? withBytes(bucket, key, past)
                 : past.withVersion(past.version().withBody(with(inline, sealed)));
     }
@@ -210,13 +227,17 @@ final class VersionTables {
                 .toList();
     }
 
-    /** Where the null version is, when it is not the current one. */
+    /**
+ * Returns the sequence of the null version, if it is not the current object.
+ */
     Optional<Long> nullSequence(BucketId bucket, String key) {
         byte[] at = rows.findBytes(StoreKeys.nullVersion(bucket, key));
         return at == null ? Optional.empty() : Optional.of(ByteBuffer.wrap(at).getLong());
     }
 
-    /** Writes what differs, and keeps what it takes the place of. */
+    /**
+ * Writes the differences between the two states, and moves superseded rows to the history.
+ */
     void store(ForKey command, ObjectState before, ObjectState after, CommandMoment at) {
         BucketId bucket = command.bucket();
         String key = command.key();
@@ -298,13 +319,15 @@ final class VersionTables {
         });
         is.forEach((sequence, row) -> {
             if (row.version().body() instanceof Inline inline
-                    && inline.sealed().size() > 0) { // else it was read from a row
+                    && inline.sealed().size() > 0) { // Empty bytes mean that the row was loaded from the store.
                 rows.putBytes(StoreKeys.inline(bucket, key, sequence), inline.sealed().toArray());
             }
         });
     }
 
-    /** The newest that are not current objects. */
+    /**
+ * Returns the newest {@code count} noncurrent versions and delete markers.
+ */
     List<VersionRow> newest(BucketId bucket, String key, int count) {
         Bytes prefix = StoreKeys.versionsOfKey(bucket, key);
         List<VersionRow> found = new ArrayList<>(count);

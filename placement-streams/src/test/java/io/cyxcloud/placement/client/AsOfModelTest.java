@@ -32,8 +32,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random writes, deletions, deletions by version and tags; after each the naive model remembers all
- * that is there. Reads and listings as of random past times give what was there then.
+ * Runs random writes, deletes, version deletes and tag changes, and snapshots the bucket after each. As-of reads and listings at random past times must match the snapshots.
  */
 class AsOfModelTest {
     private static final int COMMANDS = 700;
@@ -59,7 +58,9 @@ class AsOfModelTest {
         }
     }
 
-    /** A partition answers with what it has found after a few rows, and is asked to go on. */
+    /**
+ * Each partition returns a partial result after a few rows, and the client continues the scan.
+ */
     @Test
     void aListingIsWholeHoweverFewRowsAPartitionLooksAt() {
         for (int rowsMax = 1; rowsMax <= 4; rowsMax++) {
@@ -76,7 +77,9 @@ class AsOfModelTest {
         }
     }
 
-    /** No partition's log has come to that time when it is asked for. */
+    /**
+ * The requested time is initially ahead of every partition's log time.
+ */
     @Test
     void theSameQuestionHasTheSameAnswerForEver() {
         SimulatedPlacement placement = new SimulatedPlacement(3);
@@ -87,7 +90,7 @@ class AsOfModelTest {
             FoundVersion found = metadata.findAsOf(Given.BUCKET, "k1", timeMs);
             run(placement, metadata, 100);
             assertThat(metadata.listAsOf(query("", "", ""), timeMs)).isEqualTo(first);
-            // the latest tags are the present's, and serve only to authorize the read
+            // The latest tags reflect the present and are only used to authorize the read.
             assertThat(metadata.findAsOf(Given.BUCKET, "k1", timeMs))
                     .usingRecursiveComparison()
                     .ignoringFields("latestTags")
@@ -107,7 +110,7 @@ class AsOfModelTest {
             }
             assertThatThrownBy(() -> metadata.findAsOf(Given.BUCKET, "a", nowMs - horizonMs - 1))
                     .isInstanceOf(OutOfHistoryException.class)
-                    .hasMessageContaining("history is kept from");
+                    .hasMessageContaining("history is only retained from");
             assertThatThrownBy(() -> metadata.listAsOf(query("", "", ""), 0))
                     .isInstanceOf(OutOfHistoryException.class);
         }
@@ -184,7 +187,9 @@ class AsOfModelTest {
         }
     }
 
-    /** The current version's name, or one of another key's: then nothing happens. */
+    /**
+ * Returns a recent version name. It may belong to another key, in which case the command has no effect.
+ */
     private @Nullable VersionName nameOf(Metadata metadata, String key) {
         ObjectRow row = metadata.find(Given.BUCKET, key, null).row();
         if (row != null) {
@@ -195,7 +200,9 @@ class AsOfModelTest {
                 : names.get(names.size() - 1 - random.nextInt(Math.min(3, names.size())));
     }
 
-    /** All there is at this moment, which other tests hold to be right. */
+    /**
+ * Returns the current contents of the bucket. Other tests verify that they are correct.
+ */
     private static Map<String, ObjectVersion> now(Metadata metadata) {
         Map<String, ObjectVersion> now = new TreeMap<>();
         for (ListedObject listed : metadata.list(query("", "", "")).entries()) {
@@ -226,7 +233,9 @@ class AsOfModelTest {
                 .containsExactlyElementsOf(expected);
     }
 
-    /** Keys and common prefixes, page by page. */
+    /**
+ * Collects the keys and common prefixes of all pages.
+ */
     private static List<String> listed(
             Metadata metadata, String prefix, String delimiter, long timeMs) {
         List<String> all = new ArrayList<>();

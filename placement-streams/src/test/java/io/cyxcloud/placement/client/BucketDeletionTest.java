@@ -63,7 +63,9 @@ class BucketDeletionTest {
                         command(), bucket, "k" + key, Given.version(key, 1), new Always()));
     }
 
-    /** Whoever may use the bucket that was there may not use the one that another made since. */
+    /**
+ * Access to a deleted bucket must not grant access to another owner's bucket with the same name.
+ */
     @Test
     void aBucketThatAnotherOwnerMadeSinceIsNoSuccessor() {
         BucketId mine = create("b");
@@ -83,7 +85,9 @@ class BucketDeletionTest {
                 .isInstanceOf(NoSuchBucketException.class);
     }
 
-    /** Writers against deleters: either the bucket goes, or every acknowledged object is there. */
+    /**
+ * Races writers against deleters. Either the bucket is deleted and no write succeeded, or every acknowledged object exists.
+ */
     @Test
     void noAcknowledgedObjectIsLost() throws Exception {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {

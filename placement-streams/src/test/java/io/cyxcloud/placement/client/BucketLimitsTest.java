@@ -20,7 +20,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The bucket limit, and more buckets than a page or the client's cache holds. */
+/**
+ * Tests the bucket limit, and bucket counts that exceed a page or the client's cache.
+ */
 class BucketLimitsTest {
     private final SimulatedPlacement placement = new SimulatedPlacement(2);
     private final Metadata metadata = client();

@@ -37,7 +37,9 @@ import java.util.UUID;
 import java.util.function.BinaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** A bucket that is rewound is what it was, whatever was done to it since. */
+/**
+ * Verifies that a point-in-time restore reproduces the earlier state after arbitrary changes.
+ */
 class BucketRewindTest {
     private static final int KEYS = 40;
     private final long seed = Long.getLong("seed", System.nanoTime());
@@ -121,7 +123,9 @@ class BucketRewindTest {
         assertThat(after).isEqualTo(others);
     }
 
-    /** Each key is written again after it was listed and before it is undone. */
+    /**
+ * Each key is overwritten between the listing and the restore command.
+ */
     @Test
     void whoWritesMeanwhileWins() {
         BucketRow bucket = bucket();
@@ -139,7 +143,7 @@ class BucketRewindTest {
                         thenMs,
                         () -> {
                             synchronized (
-                                    this) { // an id is drawn for a command that is about to go
+                                    this) { // the id is requested just before a command is sent
                                 commit("altered", 5);
                                 commit("gone", 6);
                                 commit("added", 7);
@@ -157,7 +161,9 @@ class BucketRewindTest {
                                 "added", content(given("added", 7).version())));
     }
 
-    /** The same bytes with other tags, after the listing: the ETag does not tell, the time does. */
+    /**
+ * Tags change after the listing. The ETag stays the same, so only the timestamp reveals the change.
+ */
     @Test
     void whoWritesTheSameBytesMeanwhileWins() {
         BucketRow bucket = bucket();
@@ -181,7 +187,9 @@ class BucketRewindTest {
         assertThat(contents("").get("added")).endsWith("{new=tag}");
     }
 
-    /** One is erased before the rewind begins, one after it has read what it was. */
+    /**
+ * One key is erased before the restore starts, and the other after the restore has read its old version.
+ */
     @Test
     void whatWasErasedStaysSo() {
         BucketRow bucket = bucket();
@@ -219,7 +227,9 @@ class BucketRewindTest {
                                 Given.command(++number), Given.BUCKET, key, null, "me", false));
     }
 
-    /** Should a listing of the past miss a key, nothing is deleted that was there. */
+    /**
+ * If the as-of listing misses a key, the restore must not delete that key.
+ */
     @Test
     void whatWasThereIsNotDeletedThoughItWasNotListed() {
         BucketRow bucket = bucket();
@@ -237,7 +247,9 @@ class BucketRewindTest {
         assertThat(contents("")).isEqualTo(before);
     }
 
-    /** A bucket of the same name is made while the rewind runs: nothing in it is touched. */
+    /**
+ * The bucket is recreated during the restore. The new bucket must stay untouched.
+ */
     @Test
     void aRewindStaysInItsBucket() {
         BucketRow bucket = bucket();
@@ -266,7 +278,9 @@ class BucketRewindTest {
                 .isInstanceOf(NoSuchBucketException.class);
     }
 
-    /** What was deleted leaves the history between the look at it and the commit. */
+    /**
+ * The deleted version leaves the history window between the lookup and the commit.
+ */
     @Test
     void aCommitAfterTheStreamsMayBeGoneIsRefused() {
         int horizonMs = 60;
@@ -298,7 +312,7 @@ class BucketRewindTest {
                     .run(false, steps);
             assertThat(steps.steps)
                     .extracting(Step::detail)
-                    .containsExactly("its bytes have left the history");
+                    .containsExactly("its data has left the history window");
             assertThat(there.object(Given.BUCKET, "gone")).isEmpty();
         }
     }
@@ -334,10 +348,12 @@ class BucketRewindTest {
         assertThatThrownBy(() ->
                         new BucketRewind(metadata, young, "", placement.nowMs(), UUID::randomUUID))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("created later");
+                .hasMessageContaining("created after the requested time");
     }
 
-    /** The log refuses a commit that comes when the streams may be gone. */
+    /**
+ * The lease makes the partition reject a commit that arrives after the streams may have been deleted.
+ */
     @Test
     void aRestoredVersionRefersToItsStreamsForAsLongAsTheyAreKept() {
         ObjectVersion then = Given.version(1, 5);
@@ -352,7 +368,9 @@ class BucketRewindTest {
         assertThat(is.leaseEndMs()).isEqualTo(1_234);
     }
 
-    /** The metadata, with answers that something looks at first. */
+    /**
+ * Returns a proxy that passes each result through the interceptor.
+ */
     private Metadata watched(BinaryOperator<Object> watch) {
         return watched(metadata, watch);
     }
@@ -370,7 +388,9 @@ class BucketRewindTest {
                         });
     }
 
-    /** Deletes the bucket, once, and makes another of its name with an object in it. */
+    /**
+ * On the first call, deletes the bucket and recreates it with one object.
+ */
     private synchronized void anew(BucketId second) {
         if (renewed) {
             return;
@@ -463,7 +483,9 @@ class BucketRewindTest {
         return contents;
     }
 
-    /** What a reader sees, and where the bytes are. */
+    /**
+ * Describes a version's visible content and the location of its data.
+ */
     private static String content(ObjectVersion version) {
         String bytes =
                 switch (version.body()) {

@@ -29,7 +29,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** Rules reach every partition before anybody is told; reads see whole commands. */
+/**
+ * Verifies that rules reach every partition before a client sees them, and that reads see commands atomically.
+ */
 class BucketRulesTest {
     private static final int PARTITIONS = 4;
     private static final Duration DEADLINE = Duration.ofSeconds(10);
@@ -41,7 +43,9 @@ class BucketRulesTest {
     private final BucketId bucket = new BucketId(UUID.randomUUID());
     private long next = 1;
 
-    /** A log whose sender dies before the last partition is told. */
+    /**
+ * A log whose sender dies before the rules reach the last partition.
+ */
     private static final class DyingLog implements CommandLog {
         private final CommandLog log;
 
@@ -94,7 +98,9 @@ class BucketRulesTest {
         }
     }
 
-    /** The first version moves behind others and back, and is there whenever one looks. */
+    /**
+ * The first version alternates between current and noncurrent, and every read must find it.
+ */
     @Test
     void aVersionThatStaysIsSeenAtEveryMoment() {
         createBucket();

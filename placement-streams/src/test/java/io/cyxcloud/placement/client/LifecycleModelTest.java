@@ -50,9 +50,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * S3's lifecycle as its documentation tells it (lists of versions, the newest first, and a look at
- * the calendar) against walks, deciders and folds: after each round of walks the same versions and
- * uploads are left.
+ * Compares lifecycle scans, deciders and folds with a calendar-based model of S3's documented behaviour. The same versions and uploads must remain after each round of scans.
  */
 class LifecycleModelTest {
     private static final int OPERATIONS = 4_000;
@@ -87,7 +85,7 @@ class LifecycleModelTest {
         }
 
         @Override
-        public String toString() { // a marker's id is chosen while it expires
+        public String toString() { // a marker created by expiration has an unpredictable id
             return isMarker ? "marker of " + writtenMs : id.toString();
         }
     }
@@ -281,7 +279,9 @@ class LifecycleModelTest {
         return new CommandId(UUID.randomUUID());
     }
 
-    /** Until walks find nothing more; what they find has to go, or they would go on for ever. */
+    /**
+ * Scans until nothing is due. Fails if due items are not removed within a bounded number of scans.
+ */
     private void walk() {
         int found = 1;
         for (int i = 0; found > 0; i++) {
@@ -309,7 +309,9 @@ class LifecycleModelTest {
         return found;
     }
 
-    /** What S3 says of the bucket's rules, over and over until nothing changes. */
+    /**
+ * Applies S3's lifecycle semantics to the model until nothing changes.
+ */
     private void expire(Bucket bucket) {
         int before = bucket.uploads.size();
         bucket.uploads.removeIf(upload ->
@@ -358,7 +360,9 @@ class LifecycleModelTest {
         return false;
     }
 
-    /** The oldest first: since when one is not current is told by the next newer one. */
+    /**
+ * Expires noncurrent versions, oldest first. A version became noncurrent when the next newer one was written.
+ */
     private boolean expireOlder(Bucket bucket, String key) {
         List<Version> versions = bucket.keys.getOrDefault(key, new ArrayList<>());
         boolean changes = false;

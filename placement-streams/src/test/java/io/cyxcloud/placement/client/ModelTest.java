@@ -53,8 +53,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * The client, over the real deciders, tables and scans of three partitions, against a naive model
- * on maps: thousands of random operations, every reply and every page compared.
+ * Runs thousands of random operations through the client and the real deciders, tables and scans of three partitions. Compares every reply and page with a simple map-based model.
  */
 class ModelTest {
     private static final int OPERATIONS = 6_000;
@@ -73,7 +72,9 @@ class ModelTest {
     private final Map<String, BucketId> lastSeen = new HashMap<>();
     private long next = 1;
 
-    /** A bucket of the model. */
+    /**
+ * A bucket in the model.
+ */
     private static final class Model {
         final TreeMap<String, ModelObject> objects = new TreeMap<>(Listing::compareUtf8);
         final Map<UploadId, ModelUpload> uploads = new HashMap<>();
@@ -104,7 +105,9 @@ class ModelTest {
         NAMES.forEach(this::list);
     }
 
-    /** The id of the bucket, current or one that is long gone: the client must cope. */
+    /**
+ * Returns a bucket id that may be stale. The client must handle both cases.
+ */
     private @Nullable BucketId bucket(String name) {
         BucketId known = lastSeen.get(name);
         if (known == null || random.nextInt(10) == 0) {

@@ -19,7 +19,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Who is believed to own a partition. */
+/**
+ * Tests how the owner of a partition is determined.
+ */
 class OwnerDirectoryTest {
     private static final MetadataTable TABLE = MetadataTable.OBJECTS;
     private static final QueryEndpoint A = new QueryEndpoint("a", 1);
@@ -29,7 +31,9 @@ class OwnerDirectoryTest {
     private final Map<QueryEndpoint, List<OwnedPartition>> says = new ConcurrentHashMap<>();
     private final AtomicInteger asked = new AtomicInteger();
 
-    /** One that says nothing is silent until the question is over. */
+    /**
+ * An instance without an entry stays silent until the query times out.
+ */
     private final OwnerDirectory directory = new OwnerDirectory(List.of(A, B), this::answer);
 
     private CompletableFuture<MetadataAnswer> answer(
@@ -82,13 +86,15 @@ class OwnerDirectoryTest {
         says.put(B, List.of());
         assertThat(owner(0, false)).contains(A);
         says.put(A, List.of(cutOff(A, 0)));
-        assertThat(owner(1, false)).as("nobody's, so that all are asked").isEmpty();
+        assertThat(owner(1, false)).as("unowned, so all instances are queried").isEmpty();
         assertThat(owner(0, false)).isEmpty();
         says.put(B, List.of(claim(B, 0, 7)));
         assertThat(owner(0, false)).contains(B);
     }
 
-    /** B is silent: who wants to know of partitions that nobody owns waits for it, all at once. */
+    /**
+ * B is silent, so all lookups of unowned partitions wait for it concurrently.
+ */
     @Test
     void whoLooksAtTheSameTimeSharesTheQuestionAndWaitsForNobodyElse() {
         says.put(A, List.of(claim(A, 0, 7)));
@@ -114,6 +120,6 @@ class OwnerDirectoryTest {
         directory.forget(TABLE, 0, C);
         says.put(A, List.of());
         says.put(C, List.of(claim(C, 0, 1)));
-        assertThat(owner(0, false)).as("asked by now").contains(C);
+        assertThat(owner(0, false)).as("now queried directly").contains(C);
     }
 }

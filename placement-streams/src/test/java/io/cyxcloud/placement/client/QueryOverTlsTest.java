@@ -54,7 +54,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Route and server over real sockets, with a backend that is made up. */
+/**
+ * Tests the route and the server over real sockets with a fake backend.
+ */
 class QueryOverTlsTest {
     private static final Duration WITHIN = Duration.ofSeconds(5);
     @TempDir private static Path dir;
@@ -101,7 +103,9 @@ class QueryOverTlsTest {
         return route;
     }
 
-    /** The first handshake of a JVM may take its time; a client asks again, as here. */
+    /**
+ * Retries like a real client, because a JVM's first handshake can be slow.
+ */
     private static HttpRoute warm(HttpRoute route) {
         await().atMost(Duration.ofSeconds(30))
                 .untilAsserted(() ->
@@ -110,14 +114,16 @@ class QueryOverTlsTest {
         return route;
     }
 
-    /** As clients ask: again, when the machine is too busy for an answer in time. */
+    /**
+ * Retries like a real client if the machine is too busy to respond in time.
+ */
     private static MetadataAnswer ask(HttpRoute route, MetadataQuery query) {
         return await().atMost(Duration.ofSeconds(30))
                 .until(
                         () -> route.ask(query, WITHIN),
                         answer ->
                                 !(answer instanceof UnavailableAnswer late
-                                        && late.detail().contains("does not answer")));
+                                        && late.detail().contains("does not respond")));
     }
 
     private final class Backend implements MetadataRoute {
@@ -211,10 +217,10 @@ class QueryOverTlsTest {
         assertThat(route.ask(list(1), WITHIN)).isEqualTo(new NotOwnerAnswer(1));
         int before = asked.get();
         assertThat(route.ask(list(0), WITHIN)).isInstanceOf(ObjectPageAnswer.class);
-        assertThat(asked.get() - before).as("the other's owner is still known").isEqualTo(1);
+        assertThat(asked.get() - before).as("the other partition's owner is still cached").isEqualTo(1);
         assertThat(route.ask(list(1), WITHIN)).isEqualTo(new NotOwnerAnswer(1));
-        assertThat(asked.get() - before).as("owners, then the question").isEqualTo(3);
-        assertThat(route.ask(list(7), WITHIN)).as("nobody's").isEqualTo(new NotOwnerAnswer(7));
+        assertThat(asked.get() - before).as("owner discovery, then the query").isEqualTo(3);
+        assertThat(route.ask(list(7), WITHIN)).as("unowned").isEqualTo(new NotOwnerAnswer(7));
     }
 
     @Test
@@ -245,7 +251,7 @@ class QueryOverTlsTest {
                 .isEqualTo(new NotOwnerAnswer(0));
         assertThat(connect("gateway", serve("node")).ask(new FindBucket("b"), WITHIN))
                 .isEqualTo(new NotOwnerAnswer(0));
-        assertThat(asked).as("questions that arrived").hasValue(0);
+        assertThat(asked).as("queries that reached the backend").hasValue(0);
     }
 
     private void awaitAnswer(HttpRoute route, MetadataAnswer answer) {
@@ -275,7 +281,7 @@ class QueryOverTlsTest {
         assertThat(asked).hasValue(before);
         warm(good);
 
-        // and a revoked server has no clients any more
+        // Clients also reject a revoked server.
         authority.revoke(serverTls);
         awaitAnswer(good, new NotOwnerAnswer(0));
     }
@@ -304,7 +310,9 @@ class QueryOverTlsTest {
         assertThat(shownBy(at, clientTls)).isNotEqualTo(first);
     }
 
-    /** The serial number of the certificate that the server shows a new connection. */
+    /**
+ * Returns the serial number of the certificate that the server presents to a new connection.
+ */
     private static BigInteger shownBy(QueryEndpoint at, TlsFiles tls) throws Exception {
         TlsSnapshot files = TlsSnapshot.read(tls);
         KeyStore store = KeyStore.getInstance("PKCS12");

@@ -27,7 +27,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Many questions over one stream, between a client and a server over a real socket. */
+/**
+ * Tests multiplexed queries between a client and a server over a real socket.
+ */
 class QuestionStreamTest {
     private static final long WITHIN_MS = 20_000;
     private static final Duration SILENCE_MAX = Duration.ofMillis(700);
@@ -60,7 +62,9 @@ class QuestionStreamTest {
         return new QueryServer(address, authority.issue("placement", "p1"), new Backend());
     }
 
-    /** "held" waits; "mute" does, too, and does not look at the time; "refused" is refused. */
+    /**
+ * Bucket "held" blocks until its deadline, "mute" blocks and ignores the deadline, and "refused" is rejected.
+ */
     private final class Backend implements MetadataRoute {
         @Override
         public MetadataAnswer ask(MetadataQuery query, Duration within) {
@@ -144,7 +148,9 @@ class QuestionStreamTest {
         waiting.forEach(one -> assertThat(one.join()).isEqualTo(new BucketAnswer(null)));
     }
 
-    /** As one whose host has vanished: the connection is there, and nothing comes over it. */
+    /**
+ * Simulates a vanished host: the connection stays open, but no data arrives.
+ */
     @Test
     void aSilentInstanceIsGivenUpAndABusyOneIsNot() {
         CompletableFuture<MetadataAnswer> waiting = ask("held", WITHIN_MS);

@@ -16,7 +16,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** An instance that is cut off from the log answers what may be stale, and nothing else. */
+/**
+ * Verifies that an instance without access to the event log serves only stale reads.
+ */
 class StaleReadsTest {
     private static final ListQuery ALL = new ListQuery(Given.BUCKET, "", "", "", 1_000);
     private final SimulatedPlacement placement = new SimulatedPlacement(3);

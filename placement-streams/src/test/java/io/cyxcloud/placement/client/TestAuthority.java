@@ -72,14 +72,18 @@ final class TestAuthority {
         return new TlsFiles(cert, key, certificate);
     }
 
-    /** Replaces a certificate and its key by new ones of the same name. */
+    /**
+ * Replaces a certificate and its key with new ones for the same name.
+ */
     void renew(TlsFiles files, String role, String name) throws IOException {
         TlsFiles fresh = issue(role, name);
         Files.move(fresh.certificate(), files.certificate(), StandardCopyOption.REPLACE_EXISTING);
         Files.move(fresh.key(), files.key(), StandardCopyOption.REPLACE_EXISTING);
     }
 
-    /** Puts what the files hold on the revocation list, alone. */
+    /**
+ * Writes a revocation list that contains only this certificate.
+ */
     void revoke(TlsFiles files) throws IOException {
         Date now = Date.from(Instant.now());
         var list = new X509v2CRLBuilder(new X500Name(NAME.getName()), now);

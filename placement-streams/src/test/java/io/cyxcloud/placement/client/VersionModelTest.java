@@ -62,9 +62,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * S3's versions as anyone would write them down (a list a key, the newest first) against the
- * deciders, folds and listings: every reply, every version and every page compared, over tens of
- * thousands of operations.
+ * Compares the deciders, folds and listings with a simple model of S3 versioning (one list per key, newest first). Every reply, version and page is compared over tens of thousands of operations.
  */
 class VersionModelTest {
     private static final int OPERATIONS = 20_000;
@@ -486,7 +484,9 @@ class VersionModelTest {
 
     private record Target(@Nullable VersionName name, @Nullable Version version) {}
 
-    /** The current version, or one by its name. */
+    /**
+ * Picks either the current version or a named version.
+ */
     private Target target(Bucket bucket, String key) {
         if (random.nextBoolean()) {
             List<Version> all = bucket.of(key);
@@ -647,7 +647,9 @@ class VersionModelTest {
                 nowMs + random.nextInt(20_000));
     }
 
-    /** Every other one with an inline body, whose bytes follow from its ETag. */
+    /**
+ * Every second version has an inline body, whose bytes are derived from its ETag.
+ */
     private ObjectVersion version(long content) {
         ObjectVersion streamed = Given.version(content, content % 100);
         ObjectVersion version =

@@ -18,7 +18,7 @@ class WaitsTest {
         CompletableFuture<String> answer = new CompletableFuture<>();
         Thread.ofVirtual().start(() -> answer.complete("here"));
         assertThat(Waits.await(answer, LONG_NS)).isEqualTo("here");
-        assertThat(Waits.await(answer, -1)).as("it was there before").isEqualTo("here");
+        assertThat(Waits.await(answer, -1)).as("already completed").isEqualTo("here");
     }
 
     @Test

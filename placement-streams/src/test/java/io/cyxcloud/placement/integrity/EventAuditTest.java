@@ -45,7 +45,9 @@ final class EventAuditTest {
         }
     }
 
-    /** A partition with one record for each element, which names that command offset. */
+    /**
+ * Returns a cursor over a partition with one record per element of {@code sources}, each naming that command offset.
+ */
     private static RecordCursor cursor(TopicPartition partition, long[] sources) {
         var consumer =
                 new MockConsumer<byte[], byte[]>("none") {

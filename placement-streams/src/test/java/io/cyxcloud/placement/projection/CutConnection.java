@@ -9,8 +9,7 @@ import java.sql.SQLException;
 import java.util.Set;
 
 /**
- * A real connection that is cut at the n-th thing that is said over it, just before or just after
- * the database has done it.
+ * Wraps a real connection and aborts it at the n-th write or commit, either just before or just after the database executes it.
  */
 final class CutConnection {
     private static final Set<String> STEPS = Set.of("executeUpdate", "executeBatch", "commit");
@@ -25,7 +24,9 @@ final class CutConnection {
         this.after = after;
     }
 
-    /** Cut at step {@code step}, from 0. */
+    /**
+ * Returns a connection that is aborted at the zero-based {@code step}.
+ */
     static Connection at(int step, boolean after, Connection real) {
         return new CutConnection(real, step, after).proxy(Connection.class, real);
     }

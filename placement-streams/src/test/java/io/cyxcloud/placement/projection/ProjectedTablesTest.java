@@ -22,7 +22,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The tables of a random log in a real PostgreSQL, however the log is cut and whatever breaks. */
+/**
+ * Projects a random log into a real PostgreSQL with varying batch boundaries and injected failures.
+ */
 class ProjectedTablesTest {
     private static EmbeddedPostgres postgres;
 
@@ -45,7 +47,7 @@ class ProjectedTablesTest {
                 new RandomLog(random, 1_000).interleaved(random);
         try (TestSchema inSteps = schema(records)) {
             int done = 0;
-            Set<String> filled = new HashSet<>(); // uploads, for one, come and go
+            Set<String> filled = new HashSet<>(); // Some tables, such as uploads, have rows only at times.
             for (int prefix : new int[] {500, records.size() / 2, records.size()}) {
                 inSteps.fold(records.subList(done, prefix), random, 40);
                 done = prefix;
@@ -62,7 +64,7 @@ class ProjectedTablesTest {
             }
             assertThat(filled).as("-Dseed=%d", seed).isEqualTo(inSteps.rows().keySet());
             assertThat(inSteps.query("select count(distinct day) || ' ' || max(kind) from usage"))
-                    .as("of the statement that closed the day first")
+                    .as("lines of the first statement that closed the day")
                     .containsExactly("1 tenant");
         }
     }
@@ -102,14 +104,16 @@ class ProjectedTablesTest {
                 }
                 int before = left.size();
                 left = cut.left(records);
-                step = left.size() < before ? 0 : step + 1; // each batch, at each of its steps
+                step = left.size() < before ? 0 : step + 1; // Fail each batch at each of its steps.
             }
             assertThat(cuts).isGreaterThan(20);
             assertSameRows(cut, unharmed);
         }
     }
 
-    /** Another one where the story ends without the bucket, of which metadata lists nothing. */
+    /**
+ * Returns a random log in which the bucket still exists at the end, because a deleted bucket cannot be listed.
+ */
     private RandomLog logWithBucket() {
         RandomLog log = new RandomLog(random, 3_000);
         try {
@@ -157,7 +161,7 @@ class ProjectedTablesTest {
             assertThat(tables.rows())
                     .allSatisfy((table, rows) -> assertThat(rows).as(table).isEmpty());
             assertThatThrownBy(() -> tables.fold(records.subList(500, 600), random, 100))
-                    .as("a process that was under way")
+                    .as("a projection that was already running")
                     .isInstanceOf(OvertakenException.class);
             tables.reconnect();
             tables.begin(records);

@@ -60,7 +60,9 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
-/** A log of every topic that is projected. Objects are decided by the real rules. */
+/**
+ * A random log of every projected topic. Object events come from the real deciders.
+ */
 final class RandomLog {
     static final int PARTITIONS = 2;
     private static final Day DAY = new Day("2026-12-21");
@@ -69,7 +71,9 @@ final class RandomLog {
 
     private final Random random;
 
-    /** One partition of objects: an upload's id, drawn from few, may come with several keys. */
+    /**
+ * Uses one object partition, because upload ids come from a small set and may recur with different keys.
+ */
     private final SimulatedPlacement placement = new SimulatedPlacement(1);
 
     final RoutedMetadata metadata =
@@ -79,10 +83,9 @@ final class RandomLog {
     private long timeMs = 1_700_000_000_000L;
 
     /**
-     * Makes one.
-     *
-     * @param count about so many records of each of the busier topics
-     */
+ * Generates a log.
+ * @param count the approximate number of records in each of the busier topics
+ */
     RandomLog(Random random, int count) {
         this.random = random;
         objects(count);
@@ -95,7 +98,9 @@ final class RandomLog {
         }
     }
 
-    /** All records; those of a partition in their order, partitions in any. */
+    /**
+ * Returns all records, randomly interleaved but in order within each partition.
+ */
     List<ConsumerRecord<byte[], byte[]>> interleaved(Random chance) {
         List<List<ConsumerRecord<byte[], byte[]>>> left = new ArrayList<>();
         records.values().forEach(partition -> left.add(new ArrayList<>(partition.reversed())));

@@ -21,7 +21,9 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
-/** The tables in a schema of their own, of a real PostgreSQL. */
+/**
+ * The projection tables in a dedicated schema of a real PostgreSQL.
+ */
 final class TestSchema implements AutoCloseable {
     private static int count;
 
@@ -55,10 +57,9 @@ final class TestSchema implements AutoCloseable {
     }
 
     /**
-     * Folds one batch.
-     *
-     * @param faults may put something between it and the database
-     */
+ * Folds one batch.
+ * @param faults wraps the connection to inject failures
+ */
     void fold(List<ConsumerRecord<byte[], byte[]>> records, UnaryOperator<Connection> faults)
             throws SQLException {
         Map<TopicPartition, Step> steps = new HashMap<>();
@@ -75,7 +76,9 @@ final class TestSchema implements AutoCloseable {
         new Batch(folder.fold(records), steps).write(faults.apply(database));
     }
 
-    /** From here on, all partitions are read from their beginning. */
+    /**
+ * Registers every partition of the records at offset 0.
+ */
     void begin(List<ConsumerRecord<byte[], byte[]>> records) throws SQLException {
         Positions.add(
                 database,
@@ -86,7 +89,9 @@ final class TestSchema implements AutoCloseable {
         database.commit();
     }
 
-    /** Those that are not folded, as the tables say. */
+    /**
+ * Returns the records at or after the offsets stored in the database.
+ */
     List<ConsumerRecord<byte[], byte[]>> left(List<ConsumerRecord<byte[], byte[]>> records)
             throws SQLException {
         Map<TopicPartition, Position> positions = Positions.read(database);
@@ -102,13 +107,17 @@ final class TestSchema implements AutoCloseable {
         return left;
     }
 
-    /** As a process that starts again. */
+    /**
+ * Reconnects, as a restarted process would.
+ */
     void reconnect() throws SQLException {
         database.close();
         database = Database.connect(config);
     }
 
-    /** Every row of every table, as text. */
+    /**
+ * Returns every row of every table as text.
+ */
     Map<String, List<String>> rows() throws SQLException {
         Map<String, List<String>> all = new TreeMap<>();
         for (Table table : Tables.ALL) {
@@ -118,7 +127,9 @@ final class TestSchema implements AutoCloseable {
         return all;
     }
 
-    /** The first column. */
+    /**
+ * Runs a query and returns its first column.
+ */
     List<String> query(String sql) throws SQLException {
         List<String> rows = new ArrayList<>();
         try (Statement statement = database.createStatement();

@@ -34,7 +34,9 @@ class AnswersTest {
             new ConcurrentLinkedQueue<>();
     private final Answers answers = new Answers(new Backend());
 
-    /** What may be answered when its wait is over; asked on a thread, it says who it is. */
+    /**
+ * A route whose waits the test completes. Its blocking path returns a distinct response, so that tests can identify it.
+ */
     private final class Backend implements MetadataRoute {
         @Override
         public MetadataAnswer ask(MetadataQuery query, Duration within) {
@@ -109,7 +111,7 @@ class AnswersTest {
     @Test
     void whatIsAtHandIsToldByWhoeverEndsTheWait() {
         CompletableFuture<MetadataAnswer> answer = find(new FindBucket("known"), LONG);
-        assertThat(answer).as("it is waited for all the same").isNotDone();
+        assertThat(answer).as("a cached response still requires the wait").isNotDone();
 
         end(waits.remove());
 

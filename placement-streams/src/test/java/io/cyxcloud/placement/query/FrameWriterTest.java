@@ -25,7 +25,9 @@ class FrameWriterTest {
         vertx.close().await();
     }
 
-    /** The numbers of the frames that were written next, together. */
+    /**
+ * Returns the correlation ids of the frames in the next write.
+ */
     private List<Integer> next() throws InterruptedException {
         List<Integer> numbers = new ArrayList<>();
         new QueryFrames(1, (head, _) -> numbers.add(head.number()))

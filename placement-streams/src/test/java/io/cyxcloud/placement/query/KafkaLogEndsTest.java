@@ -21,7 +21,9 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Three brokers that are made up lead four partitions. */
+/**
+ * Tests against three fake brokers that lead four partitions.
+ */
 class KafkaLogEndsTest {
     private static final String TOPIC = Topics.OBJECT_COMMANDS.name();
     private static final Duration SOON = Duration.ofSeconds(5);
@@ -29,7 +31,9 @@ class KafkaLogEndsTest {
     private final Set<Integer> dead = ConcurrentHashMap.newKeySet();
     private final AtomicIntegerArray leaders = new AtomicIntegerArray(new int[] {1, 2, 3, 1});
 
-    /** The last is the second at another address. */
+    /**
+ * The last entry is broker 2 at a different address.
+ */
     private final List<ScriptedBroker> brokers =
             IntStream.of(1, 2, 3, 2).mapToObj(ScriptedBroker::new).toList();
 
@@ -118,7 +122,7 @@ class KafkaLogEndsTest {
         awaitEnd(1, 101);
         broker(3).leaderEpoch = 2;
         leaders.set(1, 3);
-        await("its successor is asked, with no reader there")
+        await("the new leader is probed without any reader")
                 .atMost(SOON)
                 .until(() -> broker(3).requestCount.get() > 0);
 
@@ -132,7 +136,9 @@ class KafkaLogEndsTest {
                                 .withMessageContaining("no longer leads"));
     }
 
-    /** Leaders are looked up each second: the old one may be asked once more. */
+    /**
+ * Retries, because leaders are refreshed only once per second and the old leader may get another request.
+ */
     private void awaitEnd(int partition, long expected) {
         await().atMost(SOON)
                 .untilAsserted(

@@ -95,12 +95,12 @@ class LeaderEndsTest {
                         frame ->
                                 ByteBuffer.wrap(frame)
                                         .putInt(0, Integer.MAX_VALUE)
-                                        .array(), // its size
+                                        .array(), // Wrong size.
                         frame -> ByteBuffer.wrap(frame).putInt(0, 9).array(),
                         frame ->
                                 ByteBuffer.wrap(frame)
                                         .putInt(4, 4711)
-                                        .array(), // of another request
+                                        .array(), // Wrong correlation id.
                         frame -> Arrays.copyOf(frame, frame.length - 1));
         for (UnaryOperator<byte[]> damage : damages) {
             broker.wire = damage;

@@ -19,17 +19,20 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 
 /**
- * Answers ListOffsets on a real socket, one connection at a time, as well or as badly as it is
- * told.
+ * A fake broker that serves ListOffsets on a real socket, one connection at a time, with injectable faults.
  */
 final class ScriptedBroker implements AutoCloseable {
-    /** Partition p ends at this and p. */
+    /**
+ * The end offset of partition p is this value plus p.
+ */
     volatile long end = 100;
 
     volatile int leaderEpoch = 1;
     volatile Errors error = Errors.NONE;
 
-    /** What becomes of a response's frame on its way. */
+    /**
+ * Transforms each response frame before it is sent.
+ */
     volatile UnaryOperator<byte[]> wire = frame -> frame;
 
     final AtomicInteger requestCount = new AtomicInteger();
@@ -69,7 +72,7 @@ final class ScriptedBroker implements AutoCloseable {
                     client.getOutputStream().write(wire.apply(frame));
                 }
             } catch (IOException e) {
-                // the client has gone; it may come again
+                // The client disconnected and may reconnect.
             }
         }
     }

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Many readers, one note at a time in each partition. */
+/**
+ * Tests that concurrent readers share one in-flight tick per partition.
+ */
 class SharedLogTimeTest {
     @Test
     void aNoteOnItsWayIsSharedAndTheNextIsANewOne() {

@@ -17,7 +17,9 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Test;
 
-/** Pages and counts of buckets against a model, and their cost in rows read. */
+/**
+ * Compares bucket pages and counts with a model, and checks their cost in rows read.
+ */
 class BucketIndexTest {
     private static final List<String> OWNERS = List.of("", "a", "ab", "b");
 
@@ -119,7 +121,9 @@ class BucketIndexTest {
         assertThat(store.rowsRead() - before).isLessThan(30);
     }
 
-    /** Leaves the store as software without the index wrote it. */
+    /**
+ * Removes the index, leaving the store as a release without the index would have written it.
+ */
     private void dropIndex() {
         for (char table : "BC".toCharArray()) {
             List<Bytes> keys = new ArrayList<>();

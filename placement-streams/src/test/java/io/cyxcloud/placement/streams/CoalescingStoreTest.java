@@ -131,7 +131,9 @@ class CoalescingStoreTest {
         assertThat(number(store.get(key(0)))).isEqualTo(1);
     }
 
-    /** Rests on an interface that Kafka Streams keeps for itself: a new version may break it. */
+    /**
+ * This relies on an internal Kafka Streams interface, so a Kafka upgrade may break it.
+ */
     @Test
     void kafkaStreamsLogsTheFirstAndTheLastValueOfEachTransaction(@TempDir Path stateDir) {
         var onDisk =
@@ -159,7 +161,9 @@ class CoalescingStoreTest {
         }
     }
 
-    /** Counts up to each record's value, in one row. */
+    /**
+ * Writes the numbers from 1 to each record's value to a single row.
+ */
     private static final class Counting extends ContextualProcessor<Integer, Integer, Void, Void> {
         @Override
         public void process(Record<Integer, Integer> record) {

@@ -8,7 +8,9 @@ import org.apache.kafka.common.utils.Bytes;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A walk whose store changes between its steps comes to what one step over the end comes to. */
+/**
+ * Tests that a scan over a changing store yields the same digest as a single pass over the final state.
+ */
 class DigestWalkTest {
     private static final int STORIES = 200;
     private static final int KEYS = 60;
@@ -30,7 +32,7 @@ class DigestWalkTest {
             DigestWalk after = new DigestWalk(DigestWalkTest::digested);
             assertThat(after.step(rows, Integer.MAX_VALUE)).isTrue();
             assertThat(walk.digest().value())
-                    .as("-Dseed=%d, story %d", seed, story)
+                    .as("-Dseed=%d, round %d", seed, story)
                     .isEqualTo(after.digest().value());
             assertThat(walk.digest().rowCount()).isEqualTo(after.digest().rowCount());
             assertThat(walk.digest().rowBytes()).isEqualTo(after.digest().rowBytes());
@@ -59,7 +61,9 @@ class DigestWalkTest {
         }
     }
 
-    /** Some rows do not count. */
+    /**
+ * A filter that omits some rows.
+ */
     private static byte @Nullable [] digested(Bytes key, byte[] row) {
         return row[0] == 0 ? null : row;
     }

@@ -13,12 +13,16 @@ import org.apache.kafka.streams.state.KeyValueIterator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The store of a replay against a map. */
+/**
+ * Compares the replay store with an in-memory map.
+ */
 class DiskRowsTest {
     private static final int OPERATIONS = 30_000;
     private static final int KEYS = 3_000;
 
-    /** Every other one has no scan, and more rows than are kept back. */
+    /**
+ * Every second phase has no scans and writes more rows than the cache holds.
+ */
     private static final int STRETCH = 6_000;
 
     private final long seed = Long.getLong("seed", System.nanoTime());
@@ -59,11 +63,11 @@ class DiskRowsTest {
         }
         rows.close();
         assertThatThrownBy(() -> new DiskRows(folder.resolve("rows")))
-                .hasMessageContaining("is there already");
+                .hasMessageContaining("already exists");
     }
 
     private Bytes key() {
-        // tables that are scanned and such that are not
+        // Keys are spread over several tables, so that only some of them are being scanned.
         String key = "" + "ovt".charAt(random.nextInt(3)) + random.nextInt(KEYS);
         return Bytes.wrap(key.getBytes(StandardCharsets.UTF_8));
     }

@@ -26,7 +26,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A drain, from the order through what the chunk partitions count to the end. */
+/**
+ * Tests a drain from the admin command, through the chunk partitions' counts, to completion.
+ */
 class DrainTopologyTest {
     private static final int NODES = 8;
 

@@ -18,7 +18,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The rules of policies, groups and roles, with a set of facts a name. */
+/**
+ * A reference model of policies, groups and roles that keeps a set of facts per name.
+ */
 final class EntityModel {
     private final Map<EntityKind, Map<String, Set<String>>> facts = new TreeMap<>();
 
@@ -32,12 +34,16 @@ final class EntityModel {
         return !of(EntityKind.USER).containsKey(user);
     }
 
-    /** What is there of a kind, in words. */
+    /**
+ * Returns a text description of each entity of a kind.
+ */
     List<String> said(EntityKind kind) {
         return of(kind).entrySet().stream().map(e -> e.getKey() + e.getValue()).toList();
     }
 
-    /** The same of a row. */
+    /**
+ * Describes a row in the format of {@link #said}.
+ */
     static String text(EntityRow row) {
         Set<String> facts = new TreeSet<>();
         for (InlinePolicy policy : row.inline()) {

@@ -19,7 +19,9 @@ import org.apache.kafka.streams.processor.api.Record;
 import org.apache.kafka.streams.state.KeyValueIterator;
 import org.apache.kafka.streams.state.KeyValueStore;
 
-/** A real processor with its store, and how far it has read each of its logs. */
+/**
+ * A real processor with its store and its read position in each input log.
+ */
 final class FoldTask {
     final List<TopicLog<?>> logs;
     final int[] read;
@@ -30,7 +32,7 @@ final class FoldTask {
     private Processor<byte[], byte[], OutKey, byte[]> processor;
     private MockProcessorContext<OutKey, byte[]> context;
 
-    @SuppressWarnings("NullAway.Init") // start() sets the rest
+    @SuppressWarnings("NullAway.Init") // start() initializes the remaining fields.
     FoldTask(
             Path folder,
             Supplier<Processor<byte[], byte[], OutKey, byte[]>> kind,
@@ -56,7 +58,9 @@ final class FoldTask {
         processor.init(context);
     }
 
-    /** As after a clean stop: what is not in the store is forgotten. */
+    /**
+ * Restarts the processor as after a clean stop. State outside the store is lost.
+ */
     void restart() {
         processor.close();
         start();
@@ -66,7 +70,9 @@ final class FoldTask {
         context.setCurrentSystemTimeMs(nowMs);
     }
 
-    /** Reads the next record of a log; false when there is none. */
+    /**
+ * Processes the next record of a log. Returns false if there is none.
+ */
     boolean turn(int which) {
         TopicLog<?> log = logs.get(which);
         if (read[which] == log.entries.size()) {
@@ -83,7 +89,9 @@ final class FoldTask {
         return true;
     }
 
-    /** Reads everything. */
+    /**
+ * Processes all remaining records.
+ */
     void drain() {
         for (int log = 0; log < logs.size(); log++) {
             boolean more = true;
@@ -93,18 +101,24 @@ final class FoldTask {
         }
     }
 
-    /** Everything that the clock drives, once. */
+    /**
+ * Runs every scheduled punctuator once.
+ */
     void punctuate(long nowMs) {
         context.setCurrentSystemTimeMs(nowMs);
         scheduled().forEach(p -> p.getPunctuator().punctuate(nowMs));
     }
 
-    /** What the clock drives at the moment. */
+    /**
+ * Returns the punctuators that are currently scheduled.
+ */
     List<MockProcessorContext.CapturedPunctuator> scheduled() {
         return context.scheduledPunctuators().stream().filter(p -> !p.cancelled()).toList();
     }
 
-    /** What was forwarded to a sink; the rest is forgotten. */
+    /**
+ * Returns the records forwarded to a sink, and discards all forwarded records.
+ */
     <T> List<T> take(String sink, Topic<T> topic) {
         AvroCodec<T> codec = AvroCodec.ofEvents(topic.valueType());
         List<T> out =
@@ -116,7 +130,9 @@ final class FoldTask {
         return out;
     }
 
-    /** The rows of some tables, comparable. */
+    /**
+ * Returns the rows of the given tables in a comparable form.
+ */
     Map<String, String> rows(String tables) {
         Map<String, String> rows = new TreeMap<>();
         for (int i = 0; i < tables.length(); i++) {

@@ -54,14 +54,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /**
- * Three object partitions and a chunk partition, the real processors, each reading its topics at a
- * pace of its own: an owner that is down for days is one that is not given a turn. Writers are
- * slow, give up or come too late; nodes lose commands, fail and return, and acknowledge late, one
- * by a wrong clock.
- *
- * <p>At every delete command: no commit in any log, folded or not, needs the stream now or needed
- * it within the horizon. In the end nothing is left but what is needed, and another interleaving of
- * the same topics comes to the same rows.
+ * Model test of garbage collection, with the real processors of three object partitions and one chunk partition. Each reads its topics at its own speed, and an outage is simulated by not scheduling a task. Writers are slow, give up or commit too late. Nodes drop commands, fail, return and acknowledge late, and one has a wrong clock.
+ * 
+ * <p>For every delete command, no commit in any log (folded or not) may reference the stream now or within the history window. At the end only referenced streams remain, and another interleaving of the same topics yields the same rows.
  */
 class GarbageModelTest {
     private static final int OBJECT_PARTITIONS = 3;
@@ -70,7 +65,9 @@ class GarbageModelTest {
     private static final int ROUNDS = 4;
     private static final int STEPS = 800;
 
-    /** Of 2 s each: lease, horizon, several tellings and the memory of what is gone. */
+    /**
+ * Steps of 2 s that cover the lease, the history window, several delete retries and tombstone retention.
+ */
     private static final int ENDING_STEPS = 200;
 
     private static final GarbageLimits LIMITS = GarbageLimits.of(HORIZON_MS, 3 * LEASE_MS);
@@ -79,7 +76,9 @@ class GarbageModelTest {
     private static final List<NodeId> NODES =
             IntStream.range(0, 6).mapToObj(i -> new NodeId("n" + i)).toList();
 
-    /** Each alarm is told of in the log, and there are many. */
+    /**
+ * Suppresses the many alarms that this test logs.
+ */
     @BeforeAll
     static void quiet() {
         log().setLevel(Level.OFF);
@@ -98,7 +97,9 @@ class GarbageModelTest {
     private long seed;
     private Random random = new Random();
 
-    /** What is true of the logs, folded or not. */
+    /**
+ * The state implied by the logs, whether or not they have been folded yet.
+ */
     private static final class Truth {
         final Map<String, StreamId> current = new HashMap<>();
         final Map<StreamId, Long> releasedMs = new HashMap<>();
@@ -276,7 +277,7 @@ class GarbageModelTest {
         StreamId stream = new StreamId(Given.id(1_000_000L + number));
         ChunkId chunk = new ChunkId(stream, 0);
         long leaseEndMs = nowMs + LEASE_MS;
-        boolean placed = random.nextInt(10) > 0; // killed before, otherwise
+        boolean placed = random.nextInt(10) > 0; // Otherwise the writer was killed before it published the placement.
         if (placed) {
             placements.append(
                     new ChunkPlaced(
@@ -298,7 +299,7 @@ class GarbageModelTest {
                             NODES.get(i),
                             100,
                             Bytes.EMPTY,
-                            i == 0 ? 0 : nowMs); // the first node's clock never ran
+                            i == 0 ? 0 : nowMs); // The first node's clock is stuck at zero.
             if (i == 5 && random.nextInt(4) == 0) {
                 late.add(stored);
             } else {
@@ -342,7 +343,9 @@ class GarbageModelTest {
         }
     }
 
-    /** Nodes do as they are told, or never hear of it. */
+    /**
+ * Simulates nodes that either execute a delete command or never receive it.
+ */
     private void obey(
             FoldTask chunks,
             Truth truth,
@@ -363,7 +366,9 @@ class GarbageModelTest {
         }
     }
 
-    /** Another interleaving of the same topics into a fresh store. */
+    /**
+ * Folds another interleaving of the same topics into a fresh store and returns its rows.
+ */
     private Map<String, String> again(List<TopicLog<?>> inputs, long endMs) {
         TopicLog<ShardEvent> shards = new TopicLog<>(Topics.SHARD_EVENTS, 0);
         shards.copy(inputs.get(1));
@@ -390,7 +395,7 @@ class GarbageModelTest {
         Map<String, String> rows = chunks.rows("ctqhw");
         chunks.punctuate(nowMs);
         chunks.punctuate(nowMs);
-        assertThat(chunks.scheduled()).as("nothing ticks when nothing is left to do").isEmpty();
+        assertThat(chunks.scheduled()).as("no punctuator is scheduled when there is no work").isEmpty();
         return rows;
     }
 }

@@ -17,7 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What is kept of what was current, and for how long. */
+/**
+ * Tests the retention and purging of superseded versions.
+ */
 class HistoryTablesTest {
     private final MapStore store = new MapStore();
     private final ObjectTables tables = new ObjectTables(new Rows(store));
@@ -59,13 +61,15 @@ class HistoryTablesTest {
         assertThat(store.dump()).noneMatch(row -> row.matches("[kj].*"));
         assertThat(versionAt("ab", 500)).isEqualTo(5);
         apply(600, inline(7, "a"));
-        assertThat(versionAt("a", 600)).as("it may be written again").isEqualTo(7);
+        assertThat(versionAt("a", 600)).as("an erased key can be written again").isEqualTo(7);
         tables.versions().history().purge(700, HistoryTables.PURGED_PER_COMMAND_MAX);
         assertThat(store.dump()).noneMatch(row -> row.startsWith("x"));
         assertThat(tables.versions().history().erasedMs(Given.BUCKET, "a")).isEqualTo(500);
     }
 
-    /** Each key was overwritten a hundred times: one row of each is read, and one is sought. */
+    /**
+ * Each key has 100 versions, but the listing needs only one read and one seek per key.
+ */
     @Test
     void aListingAsOfReadsLittleOfAKeysHistory() {
         for (int i = 0; i < 1_000; i++) {
@@ -77,7 +81,9 @@ class HistoryTablesTest {
         assertThat(store.rowsRead() - before).isLessThanOrEqualTo(40);
     }
 
-    /** All of what is there was written since: nothing is found, and each answer comes further. */
+    /**
+ * All keys were written after the requested time, so every page is empty but advances the cursor.
+ */
     @Test
     void aListingAsOfLooksAtFewRowsAtATime() {
         int rowsMax = 10;
@@ -111,7 +117,9 @@ class HistoryTablesTest {
         assertThat(versionAt("a", 100)).isEqualTo(100);
     }
 
-    /** What is due is found again by an owner that has just begun. */
+    /**
+ * A new partition owner must find the rows that are due for purging.
+ */
     @Test
     void purgingGoesOnAfterARestart() {
         apply(1, inline(1, "a"));
@@ -123,7 +131,9 @@ class HistoryTablesTest {
         assertThat(store.dump()).noneMatch(row -> row.matches("[kjx].*"));
     }
 
-    /** What a shorter horizon forgot does not come back with a longer one. */
+    /**
+ * History purged under a short window does not reappear when the window is extended.
+ */
     @Test
     void sinceWhenHistoryIsWholeIsKnownWhateverTheHorizonIsNow() {
         HistoryTables history = tables.versions().history();
@@ -141,7 +151,9 @@ class HistoryTablesTest {
         assertThat(versionAt("a", 20)).isEqualTo(20);
     }
 
-    /** A read that misses a row finds, when it looks then, that it asked for too early a time. */
+    /**
+ * A reader that misses a purged row can then detect that its timestamp is before the cutoff.
+ */
     @Test
     void beforeWhenIsForgottenIsWrittenBeforeARowGoes() {
         for (int i = 1; i <= 10; i++) {
@@ -162,7 +174,9 @@ class HistoryTablesTest {
         return new ServedPartitions().openObjects(0, rows(), horizonMs);
     }
 
-    /** The number of the version that was current; with its bytes; 0 when there was none. */
+    /**
+ * Returns the number of the version current at that time, or 0 if none, and verifies its body.
+ */
     private long versionAt(String key, long timeMs) {
         var row = tables.versions().findAsOf(Given.BUCKET, key, timeMs);
         if (row == null) {

@@ -36,7 +36,9 @@ import java.util.TreeMap;
 import org.apache.kafka.common.utils.Bytes;
 import org.junit.jupiter.api.Test;
 
-/** Random commands and retries of them, on the tables and on maps. */
+/**
+ * Compares the identity tables with an in-memory model under random commands and retries.
+ */
 class IdentityModelTest {
     private static final int COMMANDS = 20_000;
 
@@ -50,7 +52,9 @@ class IdentityModelTest {
     private final Map<CommandId, IdentityReply> replies = new HashMap<>();
     private long offset;
 
-    /** The rules, with a map of users and without a log. */
+    /**
+ * A reference implementation of the identity rules that uses a map instead of a log.
+ */
     private static final class Model {
         final Map<String, UserRow> users = new TreeMap<>();
         final EntityModel entities = new EntityModel();

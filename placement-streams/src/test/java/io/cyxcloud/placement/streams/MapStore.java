@@ -15,7 +15,9 @@ import org.apache.kafka.streams.state.KeyValueIterator;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.jspecify.annotations.Nullable;
 
-/** A store on a sorted map. */
+/**
+ * An in-memory {@link KeyValueStore} backed by a sorted map.
+ */
 final class MapStore implements KeyValueStore<Bytes, byte[]> {
     private final NavigableMap<Bytes, byte[]> rows = new ConcurrentSkipListMap<>();
     private final AtomicLong rowsRead = new AtomicLong();
@@ -30,17 +32,23 @@ final class MapStore implements KeyValueStore<Bytes, byte[]> {
         this.name = name;
     }
 
-    /** Has this run before each deletion. */
+    /**
+ * Sets a hook that runs before each deletion.
+ */
     void beforeDelete(Runnable before) {
         beforeDelete = before;
     }
 
-    /** Rows that iterators and look-ups gave so far. */
+    /**
+ * Returns the number of rows read so far by iterators and lookups.
+ */
     long rowsRead() {
         return rowsRead.get();
     }
 
-    /** All rows, comparable. */
+    /**
+ * Returns all rows as strings, for comparison.
+ */
     List<String> dump() {
         List<String> out = new ArrayList<>();
         rows.forEach((key, row) ->

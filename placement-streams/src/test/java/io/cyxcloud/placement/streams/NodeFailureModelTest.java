@@ -57,13 +57,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /**
- * A chunk partition, the real processor, beside a model that knows sets of holders and nodes. Nodes
- * fail and return, words about them come twice and late, shards are stored, redirected, lost and
- * rebuilt or never acknowledged at all, streams are released, the processor restarts in the middle
- * of its walks.
- *
- * <p>Whenever all is read and no walk is under way, the last word on each chunk is what the model
- * says, nothing was said twice, and another pace through the logs so far gives the same rows.
+ * Compares the real chunk processor with a model of shard holders and node states. Nodes fail and return, and their events arrive late or twice. Shards are stored, redirected, lost, rebuilt or never acknowledged. Streams are released, and the processor restarts in the middle of scans.
+ * 
+ * <p>Whenever all input is consumed and no scan is running, the latest event of each chunk must match the model, no event may have been emitted twice, and another interleaving of the logs must yield the same rows.
  */
 class NodeFailureModelTest {
     private static final RedundancyScheme SCHEME = RedundancyScheme.RS_4_2;
@@ -73,7 +69,9 @@ class NodeFailureModelTest {
     private static final int QUIET_EVERY = 100;
     private static final int CHUNKS_MAX = 3;
 
-    /** Of 10 ms each: before most shards of a chunk are acknowledged, as it happens. */
+    /**
+ * Steps of 10 ms. The quorum check usually runs before most shards of a chunk are acknowledged.
+ */
     private static final int CHECK_AFTER_STEPS = 60;
 
     private static final int STEP_MS = 10;
@@ -83,13 +81,19 @@ class NodeFailureModelTest {
 
     private static final int CHUNKS_PER_STEP_MAX = 7;
 
-    /** More than the walks of all chunks of a round take. */
+    /**
+ * Enough punctuations to scan all chunks of a round.
+ */
     private static final int PUNCTUATIONS_MAX = 3_000;
 
-    /** More than the checks of all streams of a round take. */
+    /**
+ * Enough punctuations to check all streams of a round.
+ */
     private static final int PUNCTUATIONS_MIN = 4;
 
-    /** Chunks without their quorum are alarms, and there are many. */
+    /**
+ * Suppresses the many alarms logged for chunks without a quorum.
+ */
     @BeforeAll
     static void quiet() {
         log().setLevel(Level.OFF);
@@ -117,7 +121,9 @@ class NodeFailureModelTest {
     private ServedPartitions served = new ServedPartitions();
     private long nowMs;
 
-    /** What is true of a chunk, however the topics are read. */
+    /**
+ * The expected state of a chunk, independent of the order in which topics are read.
+ */
     private static final class Chunk {
         final Set<ShardAt> assigned = new HashSet<>();
         final Set<ShardAt> stored = new HashSet<>();
@@ -130,7 +136,9 @@ class NodeFailureModelTest {
             this.placedMs = placedMs;
         }
 
-        /** Told of a shard at least once. */
+        /**
+ * Returns the indexes of the shards that had at least one event.
+ */
         Set<Integer> seen() {
             Set<Integer> seen = new TreeSet<>();
             stored.forEach(s -> seen.add(s.index()));
@@ -163,7 +171,9 @@ class NodeFailureModelTest {
             return missing;
         }
 
-        /** Left, but on draining nodes only. */
+        /**
+ * Returns the shards that are available only on draining nodes.
+ */
         List<Integer> leaving(Set<NodeId> down, Set<NodeId> leaving) {
             Set<NodeId> away = new HashSet<>(down);
             away.addAll(leaving);
@@ -172,7 +182,9 @@ class NodeFailureModelTest {
             return List.copyOf(onThoseOnly);
         }
 
-        /** What consumers should think of it; null when nothing was to be said. */
+        /**
+ * Returns the expected latest health events, or an empty list if none is due.
+ */
         List<ChunkEvent> word(ChunkId id, Set<NodeId> down, long nowMs) {
             int left = left(down).size();
             List<Integer> missing = List.copyOf(missing(down, nowMs));
@@ -270,7 +282,7 @@ class NodeFailureModelTest {
                 task.take(PlacementTopology.CHUNK_EVENT_SINK, Topics.CHUNK_EVENTS)) {
             ChunkEvent event = plain(whole);
             List<ChunkEvent> before = told.computeIfAbsent(event.chunk(), _ -> new ArrayList<>());
-            boolean alarm = event instanceof QuorumMissing; // and its placement came after it
+            boolean alarm = event instanceof QuorumMissing; // may repeat if the placement arrived after the first alarm
             assertThat(alarm || before.isEmpty() || !before.getLast().equals(event))
                     .as("%s: %s twice", hint, event)
                     .isTrue();
@@ -278,7 +290,9 @@ class NodeFailureModelTest {
         }
     }
 
-    /** Without the survey, which tells holders and is another each time. */
+    /**
+ * Strips the chunk layout, whose holders differ from event to event.
+ */
     private static ChunkEvent plain(ChunkEvent event) {
         return switch (event) {
             case ChunkDegraded degraded -> degraded.withoutSurvey();
@@ -312,7 +326,7 @@ class NodeFailureModelTest {
                     truth.size() == 1
                             && truth.getFirst() instanceof ChunkDegraded degraded
                             && degraded.missing().isEmpty();
-            if (onItsWay) { // said once, or never; who is on its way is not counted
+            if (onItsWay) { // Emitted at most once, and in-flight shards are not counted.
                 assertThat(last.isEmpty() || isNothingMissing(last)).as(hint).isTrue();
             } else {
                 assertThat(last).as(hint).isEqualTo(truth);
@@ -336,7 +350,9 @@ class NodeFailureModelTest {
         return last.getFirst() instanceof ChunkDegraded degraded && degraded.missing().isEmpty();
     }
 
-    /** What a consumer knows of the chunk's health. */
+    /**
+ * Returns the events that define a consumer's current view of the chunk's health.
+ */
     private static List<ChunkEvent> lastWord(List<ChunkEvent> all) {
         List<ChunkEvent> last = new ArrayList<>();
         for (ChunkEvent event : all) {
@@ -352,7 +368,9 @@ class NodeFailureModelTest {
         return last;
     }
 
-    /** What a consumer thinks is to be moved. */
+    /**
+ * Returns the shards that a consumer currently expects to move.
+ */
     private static List<Integer> lastLeaving(List<ChunkEvent> all) {
         List<Integer> last = List.of();
         for (ChunkEvent event : all) {
@@ -413,7 +431,9 @@ class NodeFailureModelTest {
                 nowMs);
     }
 
-    /** Not a released one, mostly. */
+    /**
+ * Picks a random chunk, preferring unreleased ones.
+ */
     private ChunkId anyChunk() {
         ChunkId found = new ChunkId(new StreamId(Given.id(0)), 0);
         for (int i = 0; i < 5 && !ids.isEmpty(); i++) {
@@ -440,7 +460,9 @@ class NodeFailureModelTest {
         chunk.assigned.add(to);
     }
 
-    /** An acknowledgement of one that is assigned, mostly; sometimes of a rebuild elsewhere. */
+    /**
+ * Acknowledges a shard, usually on its assigned node and sometimes as a rebuild elsewhere.
+ */
     private void store() {
         ChunkId id = anyChunk();
         Chunk chunk = model.get(id);

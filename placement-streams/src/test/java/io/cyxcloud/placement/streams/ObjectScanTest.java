@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a listing reads grows with what it gives, not with the versions that there are. */
+/**
+ * Verifies that a listing's cost grows with its result size, not with the number of stored versions.
+ */
 class ObjectScanTest {
     private static final int KEYS = 20;
     private static final int VERSIONS = 60;
@@ -33,7 +35,9 @@ class ObjectScanTest {
     private final ObjectScan scan = new ObjectScan(new Rows(store));
     private long next = 1;
 
-    /** Twenty keys in two folders, many versions each; every other key is deleted. */
+    /**
+ * Writes 20 keys with many versions under two prefixes, and deletes every other key.
+ */
     @BeforeEach
     void fill() {
         apply(
@@ -110,7 +114,9 @@ class ObjectScanTest {
                 .isEqualTo(marker.sequence() - 1);
     }
 
-    /** Versions of the key, behind the marker or from its newest. */
+    /**
+ * Lists the key's versions after the marker, or from the newest if the marker is null.
+ */
     private List<ListedVersion> page(String key, @Nullable VersionName marker) {
         VersionsQuery query =
                 new VersionsQuery(Given.BUCKET, key, "", marker == null ? "" : key, marker, 10);

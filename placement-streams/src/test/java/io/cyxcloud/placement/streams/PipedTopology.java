@@ -32,11 +32,12 @@ import org.apache.kafka.streams.TopologyTestDriver;
 import org.apache.kafka.streams.test.TestRecord;
 
 /**
- * The topology without brokers: records are put in and taken out by hand, time passes when told to.
- * It has one partition of each topic, and the log begins at second 1,000.
+ * Runs the topology without brokers, with manual input, output and time. Each topic has one partition, and the log starts at second 1,000.
  */
 final class PipedTopology implements AutoCloseable {
-    /** Of class COMPACT, once {@link #placeAndStore} was called: its shards are on n0 to n5. */
+    /**
+ * A COMPACT chunk whose shards {@link #placeAndStore} puts on nodes n0 to n5.
+ */
     static final ChunkId CHUNK = new ChunkId(new StreamId(Given.id(5)), 0);
 
     private static final Duration STEP = Duration.ofMillis(250);
@@ -44,7 +45,9 @@ final class PipedTopology implements AutoCloseable {
     private final ServedPartitions served = new ServedPartitions();
     private final TopologyTestDriver driver;
 
-    /** On a log that has told this before the stores were new. */
+    /**
+ * Starts with empty stores, on a log to which events up to the given offsets were already emitted.
+ */
     PipedTopology(Path stateDir, LastTold told) {
         Properties properties = new Properties();
         properties.put(StreamsConfig.APPLICATION_ID_CONFIG, "test");
@@ -87,7 +90,9 @@ final class PipedTopology implements AutoCloseable {
                 .readRecordsToList();
     }
 
-    /** Seconds pass, in which some of the nodes live. */
+    /**
+ * Advances the clock while the given nodes send one heartbeat per second.
+ */
     void pass(int seconds, IntStream living) {
         int[] numbers = living.toArray();
         for (int second = 0; second < seconds; second++) {

@@ -100,7 +100,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Wiring: topics, stores on RocksDB, positions, outcomes, event ids. */
+/**
+ * Tests the topology's wiring: topics, RocksDB stores, positions, outcomes and event ids.
+ */
 class PlacementTopologyTest {
     private static final long T0 = 1_000_000;
     private static final Bytes H = Bytes.EMPTY;
@@ -400,7 +402,9 @@ class PlacementTopologyTest {
                 new ShardId(new ChunkId(stream, chunk), index), state, false, sizeBytes);
     }
 
-    /** Of a log that ends there. */
+    /**
+ * Returns a query service that sees the given end offsets.
+ */
     private QueryService answering(Map<Topic<?>, Long> ends) {
         return new QueryService(
                 served,
@@ -466,7 +470,9 @@ class PlacementTopologyTest {
                         leaseEndMs));
     }
 
-    /** The log's time goes on, and the clock's, and what is due is looked at. */
+    /**
+ * Advances log time and the wall clock, which fires the punctuators.
+ */
     private void passTo(long timeMs) {
         driver.createInputTopic(
                         Topics.OBJECT_COMMANDS.name(),
@@ -489,7 +495,7 @@ class PlacementTopologyTest {
         place(2, T0 + 30_000);
         commitStream(2, "k", T0 + 30_000);
         long before = clockMs;
-        clockMs = T0 + 1_000_000; // so that the clock is hardly moved
+        clockMs = T0 + 1_000_000; // keeps the wall clock almost still
         passTo(T0 + 900_000);
         assertThat(read(Topics.NODE_COMMANDS)).isEmpty();
         clockMs = before + 1_000;
@@ -524,7 +530,7 @@ class PlacementTopologyTest {
         passTo(T0 + 11_000);
         assertThat(deleted()).containsOnly(new StreamId(Given.id(1))).hasSize(6);
         passTo(T0 + 29_000);
-        var _ = read(Topics.NODE_COMMANDS); // told again
+        var _ = read(Topics.NODE_COMMANDS); // discards the repeated delete commands
         passTo(T0 + 31_000);
         assertThat(deleted()).contains(new StreamId(Given.id(3)));
         assertThat(served.chunk(0).chunks(new StreamId(Given.id(2)), 0, 10)).hasSize(1);
@@ -533,7 +539,7 @@ class PlacementTopologyTest {
 
     @Test
     void aCommitAfterTheLeaseIsRejected() {
-        passTo(T0 + 500); // and the next command is at 1,000
+        passTo(T0 + 500); // the next command is stamped T0 + 1,000
         commitStream(1, "k", T0 + 999);
         assertThat(served.object(0).open().outcome(1))
                 .hasValueSatisfying(reply -> {
@@ -601,7 +607,9 @@ class PlacementTopologyTest {
         assertThat(read(Topics.NODE_EVENTS)).hasSize(2).allMatch(NodeSuspected.class::isInstance);
     }
 
-    /** Of two nodes. */
+    /**
+ * Sends one heartbeat from each of two nodes.
+ */
     private void beat() {
         for (int i = 0; i < 2; i++) {
             pipe(

@@ -46,8 +46,7 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands on four keys of one bucket: commits, inline and streamed, deletions, multipart uploads,
- * changes of versioning, tags, retentions, seals.
+ * Generates random commands for four keys of one bucket: inline and streamed commits, deletes, multipart uploads, versioning changes, tags, retention and fencing.
  */
 public final class RandomCommands {
     private static final BucketNotifications NOTIFICATIONS =
@@ -69,7 +68,9 @@ public final class RandomCommands {
         this.random = random;
     }
 
-    /** So that later commands name versions that are there. */
+    /**
+ * Records the version in a reply, so that later commands can refer to it.
+ */
     public void remember(ObjectReply reply) {
         switch (reply) {
             case ObjectWritten written when written.name() != null -> names.add(written.name());
@@ -78,7 +79,9 @@ public final class RandomCommands {
         }
     }
 
-    /** A version that was there at some time, or the current one. */
+    /**
+ * Returns a version that existed at some time, or null for the current version.
+ */
     private @Nullable VersionName name() {
         return names.isEmpty() || random.nextInt(4) == 0
                 ? null
@@ -94,7 +97,7 @@ public final class RandomCommands {
                             id,
                             Given.BUCKET,
                             new BucketRules(
-                                    number, // an earlier one has no effect
+                                    number, // rules with a lower number have no effect
                                     random.nextInt(3) == 0
                                             ? BucketVersioning.SUSPENDED
                                             : BucketVersioning.ENABLED,
@@ -117,7 +120,9 @@ public final class RandomCommands {
         };
     }
 
-    /** By which everything that it takes is due, whatever the time. */
+    /**
+ * Returns a lifecycle under which every matching object is due at any time.
+ */
     private Lifecycle lifecycle() {
         LifecycleRule rule =
                 new LifecycleRule(

@@ -24,7 +24,9 @@ import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.placement.core.object.Given;
 import java.util.Random;
 
-/** Identity commands about a few users, keys, groups, roles and policies. */
+/**
+ * Generates random identity commands for a few users, keys, groups, roles and policies.
+ */
 final class RandomIdentities {
     private static final int USERS = 12;
     private static final int KEYS = 30;

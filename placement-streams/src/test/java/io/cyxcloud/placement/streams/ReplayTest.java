@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The log gives byte-identical rows at every prefix, whichever way it is replayed. */
+/**
+ * Verifies that every prefix of the log yields byte-identical rows, however it is replayed.
+ */
 class ReplayTest {
     private static final int COMMANDS = 1_500;
     private static final int HORIZON_MS = 100;

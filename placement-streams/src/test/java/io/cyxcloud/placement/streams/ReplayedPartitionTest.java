@@ -51,13 +51,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A log that is folded again comes to the digests of the running application. */
+/**
+ * Verifies that replaying the log yields the same digests as the running application.
+ */
 class ReplayedPartitionTest {
     private static final long T0 = 1_000_000;
     private static final int COMMANDS = 240;
     private static final int HORIZON_MS = 20_000;
 
-    /** Placed streams are not those of {@link RandomCommands}: a stream has one lease. */
+    /**
+ * Keeps placed stream ids apart from those of {@link RandomCommands}, because a stream has only one lease.
+ */
     private static final int PLACED_STREAMS = 7_000_000;
 
     private static final FoldLimits LIMITS =
@@ -107,7 +111,7 @@ class ReplayedPartitionTest {
             for (int i = 0; i < COMMANDS / 3; i++) {
                 step(round * COMMANDS + i);
             }
-            driver.advanceWallClockTime(Duration.ofSeconds(1)); // what is due is done
+            driver.advanceWallClockTime(Duration.ofSeconds(1)); // fires the punctuators that are due
             driver.advanceWallClockTime(Duration.ofSeconds(1));
             for (MetadataTable table : MetadataTable.values()) {
                 assertThat(replayed(table, round + "-" + table))
@@ -187,7 +191,9 @@ class ReplayedPartitionTest {
         }
     }
 
-    /** Of the last streams, so that some objects are replaced and some streams never needed. */
+    /**
+ * Commits the newest placed stream, so that some objects are overwritten and some streams are orphaned.
+ */
     private void commitStreamed(int number) {
         if (streams.isEmpty()) {
             return;
@@ -218,7 +224,7 @@ class ReplayedPartitionTest {
         }
     }
 
-    @SuppressWarnings("unchecked") // the map holds a topic's own codec
+    @SuppressWarnings("unchecked") // the map stores each codec under its own topic
     private <T> AvroCodec<T> codec(Topic<T> topic) {
         return (AvroCodec<T>) codecs.computeIfAbsent(topic, t -> AvroCodec.ofEvents(t.valueType()));
     }
@@ -245,7 +251,9 @@ class ReplayedPartitionTest {
         return served.digests(table, 0).take(System.nanoTime() + TimeUnit.MINUTES.toNanos(1));
     }
 
-    /** The topics one after the other, which is no order that the application saw. */
+    /**
+ * Replays the topics one after another, an order that the live application never saw.
+ */
     private PartitionDigest replayed(MetadataTable table, String name) throws Exception {
         DiskRows rows = new DiskRows(folder.resolve(name));
         try (ReplayedPartition partition = new ReplayedPartition(table, 0, rows, LIMITS)) {

@@ -20,7 +20,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Copies of which another node has one that counts: told to go, and deleted on command. */
+/**
+ * Verifies that a shard copy is retired and deleted once another node holds a valid copy.
+ */
 class RetiredCopiesTopologyTest {
     private static final int NODES = 8;
 
@@ -64,7 +66,7 @@ class RetiredCopiesTopologyTest {
                             assertThat(said.shards()).containsExactly(shard);
                         });
         assertThat(topology.served().chunk(0).held(node(node), null, 1_000).shards())
-                .as("on its way out: no difference to tell")
+                .as("a copy being deleted is not a discrepancy")
                 .singleElement()
                 .matches(held -> held.released() && !held.counts());
         topology.pipe(

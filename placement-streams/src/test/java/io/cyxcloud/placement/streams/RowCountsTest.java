@@ -55,7 +55,7 @@ class RowCountsTest {
     @Test
     void whatWasCountedIsToldAgainWhileCountingWouldTakeMoreThanATenthOfTheTime() throws Exception {
         fill();
-        atEachRow = RowCountsTest::takeAWhile; // 47 ms in all: nine times as long is rest
+        atEachRow = RowCountsTest::takeAWhile; // 47 ms in total, so the result is cached for nine times as long
         assertThat(counts.take(soon()).counts()).isEqualTo(ROWS);
         put("c-new");
         assertThat(counts.take(soon()).counts()).isEqualTo(ROWS);
@@ -107,7 +107,9 @@ class RowCountsTest {
         return System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
     }
 
-    /** Time for the permit, which is free, and for one step. */
+    /**
+ * Returns a deadline that allows only for acquiring the free permit and one scan step.
+ */
     private static long justTooLate() {
         return System.nanoTime() + 1;
     }

@@ -26,8 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Placement without Kafka: commands are applied as they are appended, by the very deciders, tables
- * and views of the application.
+ * Runs the placement service without Kafka. Commands are applied on append, by the production deciders, tables and views.
  */
 public final class SimulatedPlacement implements CommandLog, LogEnds {
     private final int partitions;
@@ -46,12 +45,16 @@ public final class SimulatedPlacement implements CommandLog, LogEnds {
         this(partitions, GarbageLimits.DEFAULT.horizonMs());
     }
 
-    /** With a history horizon of its own. */
+    /**
+ * Uses a custom history window.
+ */
     public SimulatedPlacement(int partitions, long horizonMs) {
         this(partitions, horizonMs, ObjectScan.ROWS_AS_OF_MAX);
     }
 
-    /** The same with a limit of its own for the rows that a listing of the past looks at. */
+    /**
+ * Also limits the rows that one point-in-time listing scans.
+ */
     public SimulatedPlacement(int partitions, long horizonMs, int rowsAsOfMax) {
         this.partitions = partitions;
         this.horizonMs = horizonMs;
@@ -63,12 +66,16 @@ public final class SimulatedPlacement implements CommandLog, LogEnds {
         }
     }
 
-    /** The log's time, which every command moves on by a millisecond. */
+    /**
+ * Returns the log time, which each command advances by one millisecond.
+ */
     public long nowMs() {
         return clockMs.get();
     }
 
-    /** Stops the log's time at a moment, Unix ms, and has object commands decided by it. */
+    /**
+ * Freezes log time at the given Unix ms and decides object commands at that time.
+ */
     public void stopTimeAt(long nowMs) {
         clockMs.set(nowMs);
         isStopped = true;
@@ -78,7 +85,9 @@ public final class SimulatedPlacement implements CommandLog, LogEnds {
         return queries(this);
     }
 
-    /** The same with another word on where the log ends. */
+    /**
+ * Returns a query service that takes end offsets from the given source.
+ */
     public QueryService queries(LogEnds ends) {
         return new QueryService(
                 served,
@@ -89,14 +98,15 @@ public final class SimulatedPlacement implements CommandLog, LogEnds {
                                 apply(partition, new NoteTime(new CommandId(UUID.randomUUID())))));
     }
 
-    /** What was decided in a partition so far. */
+    /**
+ * Returns the events decided in a partition so far.
+ */
     public List<ObjectEvent> events(int partition) {
         synchronized (locks.get(partition)) {
             return List.copyOf(events.get(partition));
         }
     }
 
-    /** What is served here. */
     public ServedPartitions served() {
         return served;
     }

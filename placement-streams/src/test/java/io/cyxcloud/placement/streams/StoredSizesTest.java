@@ -17,7 +17,9 @@ import io.cyxcloud.placement.core.object.ObjectState;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** {@code VersionModelTest} compares sizes with listings; here is what it does not come to. */
+/**
+ * Covers the size accounting cases that {@code VersionModelTest} does not reach.
+ */
 class StoredSizesTest {
     private static final UploadId UPLOAD = new UploadId(new UUID(1, 2));
 

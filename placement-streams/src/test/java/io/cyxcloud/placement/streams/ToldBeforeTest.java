@@ -26,7 +26,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** New stores on a log that has the events of its first two commands, and a cluster map. */
+/**
+ * Starts empty stores on a log that already has a cluster map and the events of its first two commands.
+ */
 class ToldBeforeTest {
     private static final long EPOCH = 7;
 

@@ -5,7 +5,9 @@ import io.cyxcloud.events.topic.Topic;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One partition of a topic. */
+/**
+ * An in-memory partition of a topic.
+ */
 final class TopicLog<T> {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Entry(byte[] value, long timeMs) {}
@@ -25,7 +27,9 @@ final class TopicLog<T> {
         entries.add(new Entry(codec.encode(value), timeMs));
     }
 
-    /** Appends what another one has. */
+    /**
+ * Appends all entries of another log.
+ */
     void copy(TopicLog<?> other) {
         entries.addAll(other.entries);
     }

@@ -46,7 +46,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the real object processor on commands that a wrong clock has stamped. */
+/**
+ * Runs the real object processor on commands stamped by a wrong clock.
+ */
 class WrongClockTest {
     private static final long HOUR = 3_600_000;
     private static final long DAY = 24 * HOUR;

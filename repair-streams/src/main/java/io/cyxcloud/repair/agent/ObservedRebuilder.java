@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a listener of what is rebuilt and copied. */
+/**
+ * A rebuilder that reports each rebuilt or copied shard to a listener.
+ */
 public record ObservedRebuilder(ShardRebuilder rebuilder, RepairListener listener)
         implements ShardRebuilder {
     @Override

@@ -24,9 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes repair commands as a member of a consumer group and commits them when their outcomes are in
- * the log, so that a command whose agent dies is taken by another. One thread polls; some commands
- * are carried out at once on virtual threads, and the next one begins when any of them ends.
+ * Consumes repair commands in a consumer group and executes them. An offset is committed only after the command's outcomes are in the log, so another agent retries the command if this one dies. One thread polls, and a bounded number of commands run concurrently on virtual threads.
  */
 public final class RepairAgent implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RepairAgent.class);
@@ -34,7 +32,9 @@ public final class RepairAgent implements AutoCloseable {
     private static final Duration POLL_MAX = Duration.ofMillis(500);
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
-    /** A rebuild ends after a few request timeouts; between two polls there is one at most. */
+    /**
+ * A rebuild ends within a few request timeouts, and the poller waits for at most one between polls.
+ */
     private static final int POLL_INTERVAL_MS_MAX = 300_000;
 
     private static final Duration CLOSE_MAX = Duration.ofSeconds(10);
@@ -50,15 +50,16 @@ public final class RepairAgent implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * Starts.
-     *
-     * @param repairsInFlightMax commands carried out at once
-     */
+ * Starts the agent.
+ * @param repairsInFlightMax commands executed concurrently
+ */
     public RepairAgent(KafkaAccess kafka, RepairWork work, int repairsInFlightMax) {
         this(consumer(kafka, repairsInFlightMax), work, repairsInFlightMax);
     }
 
-    /** Closes the consumer in the end. */
+    /**
+ * Starts the agent, which takes ownership of the consumer.
+ */
     RepairAgent(Consumer<byte[], byte[]> consumer, RepairWork work, int repairsInFlightMax) {
         this.work = work;
         this.free = new Semaphore(repairsInFlightMax);
@@ -96,7 +97,9 @@ public final class RepairAgent implements AutoCloseable {
         }
     }
 
-    /** Whatever goes wrong, another turn follows: nobody else polls in this process. */
+    /**
+ * Polls once. Survives any failure, because this is the only poller in the process.
+ */
     private void turn() throws InterruptedException {
         try {
             for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL_MAX)) {
@@ -110,17 +113,19 @@ public final class RepairAgent implements AutoCloseable {
             commitEnded();
             Optional<Throwable> failure = taken.failure();
             if (failure.isPresent()) {
-                LOG.warn("the log did not take an outcome: repairs are taken again", failure.get());
+                LOG.warn("cannot append a repair outcome to the log; retrying uncommitted repairs", failure.get());
                 takeAgain();
                 Thread.sleep(PAUSE);
             }
         } catch (RuntimeException e) {
-            LOG.warn("no repairs are taken for a moment", e);
+            LOG.warn("cannot consume repair commands; retrying after a backoff", e);
             Thread.sleep(PAUSE);
         }
     }
 
-    /** What is not committed because this fails is so with the next one. */
+    /**
+ * Commits asynchronously. If the commit fails, the next one covers its offsets.
+ */
     private void commitEnded() {
         Map<TopicPartition, OffsetAndMetadata> ended = taken.removeEnded();
         if (!ended.isEmpty()) {
@@ -128,7 +133,7 @@ public final class RepairAgent implements AutoCloseable {
                     ended,
                     (_, e) -> {
                         if (e != null) {
-                            LOG.warn("{} is not committed yet", ended, e);
+                            LOG.warn("cannot commit offsets {} yet", ended, e);
                         }
                     });
         }
@@ -140,7 +145,9 @@ public final class RepairAgent implements AutoCloseable {
         taken.removeRest().forEach(consumer::seek);
     }
 
-    /** Before others take over: what is under way ends, and is not begun again by them. */
+    /**
+ * Waits for in-flight commands and commits them, so that the next owner does not repeat them.
+ */
     private void settle() {
         taken.await();
         Map<TopicPartition, OffsetAndMetadata> ended = taken.removeEnded();
@@ -148,7 +155,7 @@ public final class RepairAgent implements AutoCloseable {
         try {
             consumer.commitSync(ended);
         } catch (RuntimeException e) {
-            LOG.warn("repairs that ended are taken again by others", e);
+            LOG.warn("cannot commit completed repairs; other agents will repeat them", e);
         }
     }
 
@@ -163,7 +170,7 @@ public final class RepairAgent implements AutoCloseable {
     }
 
     private void take(ConsumerRecord<byte[], byte[]> record) {
-        // A record of newer software throws and is not committed: an upgraded agent takes it.
+        // A record from a newer version throws and is not committed, so an upgraded agent gets it.
         decoder.read(record).ifPresent(this::carryOut);
     }
 
@@ -174,8 +181,8 @@ public final class RepairAgent implements AutoCloseable {
     }
 
     /**
-     * Waits for what is being carried out, for a few seconds at most; the rest is not committed.
-     */
+ * Waits a few seconds for in-flight commands. Unfinished commands are not committed.
+ */
     @Override
     public void close() {
         closed = true;

@@ -2,36 +2,55 @@ package io.cyxcloud.repair.agent;
 
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 
-/** Told of what an agent does. Must neither block nor throw; thread-safe. */
+/**
+ * Observes a repair agent. Implementations must be thread-safe and must not block or throw.
+ */
 public interface RepairListener {
-    /** Why a shard is wanted on another node. */
+    /**
+ * The reason for writing a shard to a node.
+ */
     enum Task {
-        /** It is left nowhere. */
+        /**
+ * No copy of the shard is available.
+ */
         REPAIR,
-        /** It is left where it is to go from: a node drains, or is fuller than others. */
+        /**
+ * The shard is available, but its node is draining or fuller than others.
+ */
         MOVE,
     }
 
-    /** What came of it. */
+    /**
+ * The result for one shard.
+ */
     enum Result {
-        /** It was rebuilt or copied. */
+        /**
+ * The shard was rebuilt or copied.
+ */
         DONE,
-        /** The node had it already. */
+        /**
+ * The target node already had an intact copy.
+ */
         SOUND,
-        /** It will be tried again. */
+        /**
+ * The attempt failed and will be retried.
+ */
         FAILED,
     }
 
-    /** This thread has taken a command. */
+    /**
+ * Called on the executing thread when a command starts.
+ */
     void began(RepairScheduled command);
 
-    /** It has carried out the command, whatever came of it. */
+    /**
+ * Called on the same thread when the command ends, successfully or not.
+ */
     void ended(long durationNs);
 
     /**
-     * What came of a shard.
-     *
-     * @param sizeBytes written to its node
-     */
+ * Called with the result for one shard.
+ * @param sizeBytes bytes written to the target node
+ */
     void shard(Task task, Result result, long sizeBytes);
 }

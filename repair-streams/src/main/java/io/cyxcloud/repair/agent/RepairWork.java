@@ -29,15 +29,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out one repair command and says how it ended. Blocking; thread-safe. A command that is
- * carried out twice finds nothing missing the second time, or what is there sound. One that comes
- * after its lease is carried out as well, if its shards are still missing: the lease is of another
- * machine's clock. At worst a shard has two copies then.
+ * Executes repair commands and publishes their outcomes. Blocking and thread-safe.
+ * 
+ * <p>Execution is idempotent: a repeated command finds the shards no longer missing, or already intact on the target. A command whose lease has expired still runs if its shards are missing, because the lease was set by another machine's clock. At worst a shard then has two copies.
  */
 public final class RepairWork {
     private static final Logger LOG = LoggerFactory.getLogger(RepairWork.class);
 
-    /** Where outcomes go; futures complete when the log has them. */
+    /**
+ * Receives outcomes. Each future completes when the event is in the log.
+ */
     public interface Outcomes {
         CompletableFuture<?> append(RepairEvent event);
 
@@ -50,10 +51,9 @@ public final class RepairWork {
     private final RepairListener listener;
 
     /**
-     * Begins nothing.
-     *
-     * @param listener told of each command, by the thread that carries it out
-     */
+ * Creates an executor.
+ * @param listener notified of each command, on the thread that executes it
+ */
     public RepairWork(
             ChunkDirectory directory,
             ShardRebuilder rebuilder,
@@ -66,11 +66,9 @@ public final class RepairWork {
     }
 
     /**
-     * Rebuilds what is still missing, copies what still leaves, or finds out why not, and waits
-     * until the log has the outcome of each shard.
-     *
-     * @throws java.util.concurrent.CompletionException when the log did not take it
-     */
+ * Rebuilds the shards that are still missing and copies those that must still move, then waits until each shard's outcome is in the log.
+ * @throws java.util.concurrent.CompletionException if an outcome cannot be appended
+ */
     public void carryOut(RepairScheduled command) {
         long beganNs = System.nanoTime();
         listener.began(command);
@@ -86,9 +84,9 @@ public final class RepairWork {
         try {
             ended = ended(command);
         } catch (RuntimeException e) {
-            ended = failed(command, command.targets(), e); // no answer about the chunk
+            ended = failed(command, command.targets(), e); // the chunk lookup failed
         }
-        LOG.info("{} of {}: {}", command.reason(), command.shard().chunk(), ended);
+        LOG.info("repair ({}) of {}: {}", command.reason(), command.shard().chunk(), ended);
         CompletableFuture.allOf(
                         ended.stream().map(outcomes::append).toArray(CompletableFuture[]::new))
                 .join();
@@ -104,13 +102,13 @@ public final class RepairWork {
                         .orElse(null);
         for (ShardTarget target : command.targets()) {
             if (location == null) {
-                ended.add(cancelled(command, target, "the chunk is not needed any more"));
+                ended.add(cancelled(command, target, "the chunk is no longer referenced"));
             } else if (!location.health().isWanted(target.index())) {
                 ended.add(
                         cancelled(
                                 command,
                                 target,
-                                "the shard is neither missing nor leaving any more"));
+                                "the shard no longer needs to be rebuilt or moved"));
             } else {
                 directory
                         .node(target.node())
@@ -121,7 +119,7 @@ public final class RepairWork {
                                                 failed(
                                                         command,
                                                         target,
-                                                        "it is not in the cluster map")));
+                                                        "the target node is not in the cluster map")));
             }
         }
         if (location != null && !wanted.isEmpty()) {
@@ -158,15 +156,13 @@ public final class RepairWork {
         return switch (outcome) {
             case Outcome.Failed(String reason) -> failed(command, target, reason);
             case Outcome.Doubtful(String reason) -> {
-                // not the node's failure: another node would store it without a record to hold
-                // it against
-                LOG.error("{} of {} is not stored: {}", target, location.chunk(), reason);
+                // Cancel instead of failing the node: another target would store the shard with no recorded hash to check it against.
+                LOG.error("not storing {} of {}: {}", target, location.chunk(), reason);
                 yield cancelled(command, target, reason);
             }
             case Outcome.Rebuilt rebuilt -> relocated(location, target, rebuilt.sources());
             case Outcome.Sound(int sizeBytes, Bytes blake3) -> {
-                // The report was wrong, or came before a push that was under way, or the node's
-                // acknowledgement never came to the log; the node has no reason to repeat it.
+                // The loss report was wrong, raced with an in-flight push, or the node's acknowledgement never reached the log. The node will not acknowledge again, so publish the acknowledgement here.
                 outcomes.append(
                                 new ShardStored(
                                         new ShardId(location.chunk(), target.index()),

@@ -12,9 +12,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Commands that an agent took and has not committed, those of each partition in the order of their
- * offsets. They end in any order; one is committed when all before it have ended well. For one
- * thread.
+ * Tracks an agent's uncommitted commands, per partition and in offset order. Commands complete in any order, and an offset can be committed once all commands up to it have succeeded. Not thread-safe.
  */
 final class TakenCommands {
     private record Taken(long offset, CompletableFuture<?> end) {
@@ -29,7 +27,9 @@ final class TakenCommands {
         byPartition.computeIfAbsent(partition, _ -> new ArrayDeque<>()).add(new Taken(offset, end));
     }
 
-    /** Removes what can be committed; returns where each partition goes on after it. */
+    /**
+ * Removes each partition's prefix of successful commands and returns the offsets to commit.
+ */
     Map<TopicPartition, OffsetAndMetadata> removeEnded() {
         Map<TopicPartition, OffsetAndMetadata> next = new HashMap<>();
         byPartition.forEach((partition, commands) -> {
@@ -40,7 +40,9 @@ final class TakenCommands {
         return next;
     }
 
-    /** Why one ended without its outcome in the log; empty when none did. */
+    /**
+ * Returns the error of a command whose outcome did not reach the log, if there is one.
+ */
     Optional<Throwable> failure() {
         return byPartition.values().stream()
                 .flatMap(Collection::stream)
@@ -49,14 +51,18 @@ final class TakenCommands {
                 .findFirst();
     }
 
-    /** Waits until none is under way, however they end. */
+    /**
+ * Waits until all commands have completed, successfully or not.
+ */
     void await() {
         byPartition.values().stream()
                 .flatMap(Collection::stream)
                 .forEach(taken -> taken.end().handle((_, _) -> null).join());
     }
 
-    /** Removes all that is left; returns the first offset of each partition that has any. */
+    /**
+ * Removes all remaining commands and returns their first offset per partition.
+ */
     Map<TopicPartition, Long> removeRest() {
         Map<TopicPartition, Long> first = new HashMap<>();
         byPartition.forEach((partition, commands) -> {

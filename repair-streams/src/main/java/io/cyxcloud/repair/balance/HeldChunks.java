@@ -8,23 +8,30 @@ import io.cyxcloud.placement.client.Metadata;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Which chunks have shards on a node, and where the others of these are. Blocking. */
+/**
+ * Lists the chunks that have shards on a node, and locates chunks. All calls block.
+ */
 public interface HeldChunks {
-    /** Partitions over which chunks are spread. */
+    /**
+ * Returns the number of chunk partitions.
+ */
     int partitions();
 
     /**
-     * A page, in order, of what a node holds.
-     *
-     * @param from the first chunk; null: the very first
-     * @param chunksMax 1 to 1000
-     */
+ * Returns one ordered page of the shards that a node holds.
+ * @param from the first chunk, or null to start at the beginning
+ * @param chunksMax 1 to 1000
+ */
     HeldShardsAnswer held(int partition, NodeId node, @Nullable ChunkId from, int chunksMax);
 
-    /** Empty when it is not needed any more. */
+    /**
+ * Returns the chunk's location, or empty if the chunk is no longer referenced.
+ */
     Optional<ChunkLocation> locate(ChunkId chunk);
 
-    /** As metadata says. */
+    /**
+ * Returns an implementation that queries the metadata service.
+ */
     static HeldChunks of(Metadata metadata) {
         return new HeldChunks() {
             @Override

@@ -8,11 +8,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Goes around and around over the chunks that a node holds, partition by partition, a bounded part
- * at a time. For one thread.
+ * Scans the chunks on a node cyclically, partition by partition, in bounded steps. Not thread-safe.
  */
 final class HeldWalk {
-    /** Looks at a chunk, and says whether to go on; where it does not, the next part begins. */
+    /**
+ * Visits a chunk. Returning false ends the step, and the next step starts at that chunk.
+ */
     interface Eye {
         boolean look(ChunkId chunk);
     }
@@ -28,10 +29,9 @@ final class HeldWalk {
     }
 
     /**
-     * Takes a part: so many chunks at most, none twice, and no more than a page a partition.
-     *
-     * @return whether it came to the last chunk of all
-     */
+ * Visits at most {@code chunksMax} chunks, each once, and reads at most as many pages as there are partitions.
+ * @return whether the scan passed the end of the last partition
+ */
     boolean go(int chunksMax, Eye eye) {
         boolean cameRound = false;
         int left = chunksMax;

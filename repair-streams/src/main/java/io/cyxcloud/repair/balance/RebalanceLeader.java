@@ -26,11 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rebalances while this process is the one of all repair processes that has the heartbeats' only
- * partition, as members of a consumer group share it out. Who gets it reads in the log what was
- * ordered lately. Until the process that had it notices, both may order for a moment: then a node's
- * budget is exceeded by what is allowed at once, and nothing else happens, as a chunk with an order
- * is left alone. Owns its thread and its consumer.
+ * Runs the rebalancer while this process is the leader, which is the consumer group member assigned the single heartbeat partition. A new leader first reads recent move orders from the log. Owns its thread and consumer.
+ * 
+ * <p>Two processes may briefly both act as leader. This exceeds a node's rate limit by one burst and is otherwise harmless, because a chunk with a pending move is skipped.
  */
 public final class RebalanceLeader implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RebalanceLeader.class);
@@ -39,7 +37,9 @@ public final class RebalanceLeader implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofSeconds(5);
     private static final Duration CLOSE_MAX = Duration.ofSeconds(10);
 
-    /** Few moves at a time: readers notice twenty that begin at once, and not two. */
+    /**
+ * Short steps keep batches small: readers notice twenty moves that start together, but not two.
+ */
     private static final long STEP_MS = 200;
 
     private final RecordDecoder<Heartbeat> decoder = RecordDecoder.lenient(Topics.HEARTBEATS);
@@ -59,7 +59,9 @@ public final class RebalanceLeader implements AutoCloseable {
         this.thread = Thread.ofPlatform().name("rebalance").start(this::run);
     }
 
-    /** Starts; owns neither the log nor what it asks. */
+    /**
+ * Starts the leader election. Does not take ownership of the log or the other arguments.
+ */
     public static RebalanceLeader start(
             BalanceLimits limits,
             KafkaAccess kafka,
@@ -101,7 +103,9 @@ public final class RebalanceLeader implements AutoCloseable {
         }
     }
 
-    /** Whatever goes wrong, another turn follows: what is not ordered now is found again. */
+    /**
+ * Polls and steps once. Survives any failure, because a later scan finds the missed moves.
+ */
     private void turn() throws InterruptedException {
         try {
             for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL_MAX)) {
@@ -119,14 +123,16 @@ public final class RebalanceLeader implements AutoCloseable {
                 rebalancer.step(nowMs);
             }
         } catch (WakeupException e) {
-            LOG.debug("the poll was ended", e);
+            LOG.debug("poll was woken up", e);
         } catch (RuntimeException e) {
-            LOG.warn("rebalancing pauses: {}", e.toString());
+            LOG.warn("rebalancing failed; retrying after a backoff: {}", e.toString());
             Thread.sleep(PAUSE);
         }
     }
 
-    /** What was ordered since the eldest move that may still be under way, in the log's order. */
+    /**
+ * Returns the move orders that are recent enough to still be in flight, in log order.
+ */
     private List<ShardMoveOrdered> recent(long nowMs) {
         List<ShardMoveOrdered> orders = new ArrayList<>();
         EventFeed feed =
@@ -139,7 +145,7 @@ public final class RebalanceLeader implements AutoCloseable {
                         orders.add(order);
                     }
                 } catch (UnreadableRecordException e) {
-                    LOG.debug("a placement is not readable", e);
+                    LOG.debug("skipping unreadable placement event", e);
                 }
             });
         } finally {
@@ -153,7 +159,7 @@ public final class RebalanceLeader implements AutoCloseable {
             decoder.read(record)
                     .ifPresent(beat -> rebalancer.heard(beat, System.currentTimeMillis()));
         } catch (UnreadableRecordException e) {
-            LOG.debug("a heartbeat is not readable", e);
+            LOG.debug("skipping unreadable heartbeat", e);
         }
     }
 

@@ -32,34 +32,42 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Orders shards to other nodes, a step five times a second: walks over what the fullest nodes hold
- * while there is a skew, and around over what all hold for places that break the rules. What
- * becomes of an order is repair's business. Nothing is ordered before every node that takes shards
- * has said what it holds. Blocking; for one thread of one process.
+ * Orders shard moves, in five steps per second. While the cluster is skewed it scans the chunks of the fullest nodes, and it also scans all nodes cyclically for placement rule violations. The repair pipeline executes the moves. Nothing is ordered until every writable node has reported its usage. Blocking; used by one thread of one process.
  */
 final class Rebalancer {
-    /** Of a fullest node and step: at 400 KiB a shard, more than ten times what may be moved. */
+    /**
+ * Per source node and step. At 400 KiB per shard this is over ten times the rate limit.
+ */
     private static final int CHUNKS_PER_GIVER_MAX = 20;
 
-    /** A node's chunks for broken rules, a step: a million chunks in an hour and a half. */
+    /**
+ * Chunks checked for rule violations per step, which is a million chunks in 90 minutes.
+ */
     private static final int CHUNKS_AROUND_MAX = 40;
 
-    /** Orders of another process that a step looks at. */
+    /**
+ * Move orders of a previous leader that one step checks.
+ */
     private static final int RECALLED_MAX = 500;
 
-    /** Nodes that a step walks over for balance; the next step goes on with the others. */
+    /**
+ * Source nodes scanned for balance per step. The next step continues with the others.
+ */
     private static final int GIVERS_MAX = 32;
 
-    /** Of a node of which all was looked at and nothing could be moved: unless the map changes. */
+    /**
+ * Delay after a full scan of a node found nothing to move. A cluster map change ends it.
+ */
     private static final long REST_MS = 600_000;
 
     /**
-     * After a look at all that a node holds while nothing moved and every chunk was whole, unless
-     * the map changes.
-     */
+ * Delay after a full rule scan of a node with no moves in flight and all chunks fully redundant. A cluster map change ends it.
+ */
     private static final long ROUND_REST_MS = 60_000;
 
-    /** A node that was not heard for so long says nothing of what it holds. */
+    /**
+ * Age after which a node's usage report is discarded.
+ */
     private static final long HEARD_WITHIN_MS = 15_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(Rebalancer.class);
@@ -88,12 +96,11 @@ final class Rebalancer {
     private int turn;
 
     /**
-     * With nothing under way.
-     *
-     * @param map the newest cluster map
-     * @param pace what leaves reads of gateways as they are
-     * @param orders takes what is ordered; returns when the log has it
-     */
+ * Creates a rebalancer with no moves in flight.
+ * @param map supplies the latest cluster map
+ * @param pace supplies the throttle that protects gateway reads
+ * @param orders publishes a move order and returns once it is in the log
+ */
     Rebalancer(
             BalanceLimits limits,
             HeldChunks chunks,
@@ -113,11 +120,9 @@ final class Rebalancer {
     }
 
     /**
-     * Goes on where another process left off. Nothing is ordered before it is known what became of
-     * its orders, and no node gets at once what it may have had a moment ago.
-     *
-     * @param recent orders of the time after which a move is given up, the eldest first
-     */
+ * Takes over from a previous leader. No new move is ordered until the inherited orders have been checked, and every node's burst is treated as spent.
+ * @param recent orders within the move timeout, oldest first
+ */
     void takeOver(List<ShardMoveOrdered> recent, long nowMs) {
         forget();
         recent.forEach(order -> left.put(order.chunk(), order));
@@ -125,7 +130,9 @@ final class Rebalancer {
         map.get().nodes().forEach(allowance::takeBurst);
     }
 
-    /** Another process goes on with it. */
+    /**
+ * Discards all state after the loss of leadership.
+ */
     void forget() {
         heard.clear();
         moves.clear();
@@ -171,8 +178,8 @@ final class Rebalancer {
         skewed = limits.isSkewed(skewed, balance.skew());
         if (skewed != wasSkewed) {
             LOG.info(
-                    "the nodes are {}: they use {} of what they may, and differ by up to {}",
-                    skewed ? "to be balanced" : "balanced",
+                    "nodes are {}: cluster utilization {}, skew {}",
+                    skewed ? "unbalanced" : "balanced",
                     balance.clusterShare(),
                     balance.skew());
         }
@@ -183,9 +190,8 @@ final class Rebalancer {
     }
 
     /**
-     * One node after the other: what the first ones hold is most of all chunks. Had each its turn,
-     * they would all be at the same chunks.
-     */
+ * Scans one node at a time. The first nodes already cover most chunks, and scans in parallel would all visit the same chunks.
+ */
     private void lookAround(NodeId node, long nowMs) {
         if (nextRoundMs.getOrDefault(node, 0L) > nowMs) {
             round++;
@@ -200,7 +206,9 @@ final class Rebalancer {
         }
     }
 
-    /** Looks at a part of what another process ordered: what goes on is followed from here on. */
+    /**
+ * Checks a batch of inherited orders and starts tracking those still in flight.
+ */
     private void recall() {
         for (ShardMoveOrdered order : left.values().stream().limit(RECALLED_MAX).toList()) {
             if (!moves.hasRoom()) {
@@ -233,7 +241,9 @@ final class Rebalancer {
         return which.computeIfAbsent(node, _ -> new HeldWalk(chunks, node));
     }
 
-    /** Returns false when it is to be looked at again. */
+    /**
+ * Orders a move for the chunk if needed. Returns false if the chunk must be evaluated again.
+ */
     private boolean look(ChunkId chunk, long nowMs) {
         if (!moves.hasRoom()) {
             return false;
@@ -281,13 +291,13 @@ final class Rebalancer {
         switch (moves.looked(chunk, chunks.locate(chunk), nowMs)) {
             case UNDER_WAY, ENDED -> {}
             case GIVEN_UP -> {
-                LOG.warn("{} was not done in time: the shard stays where it is", move);
+                LOG.warn("{} timed out; the shard stays on its current node", move);
                 orders.accept(
                         new ShardMoveOrdered(
                                 new ShardId(chunk, move.index()),
                                 move.to(),
                                 move.from(),
-                                "it was not moved in time",
+                                "the move timed out",
                                 nowMs));
             }
         }

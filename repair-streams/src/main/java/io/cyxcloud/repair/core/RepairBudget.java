@@ -4,19 +4,14 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.repair.core.pace.Pace;
 
 /**
- * How much repair may go on at once: of the chunks whose decisions one process makes.
- *
- * <p>Less urgent repairs leave a part to those that are more so, which then need not wait until the
- * others end: {@link Urgency#PATIENT} ones take up to a half, {@link Urgency#SOON} three quarters,
- * and moves a quarter. While reads of gateways suffer, they take less of that, by the {@link Pace};
- * those at the write quorum half of it at least, and those with k shards left all of it always.
- *
- * @param repairsMax commands under way
- * @param repairsPerNodeMax of these, with one node as target
- * @param bytesMax bytes that these read and write; one repair may be larger, alone
- * @param bytesPerNodeMax bytes that one node is to write; one shard may be larger, alone
- * @param bytesPerLinkMax bytes that one datacenter gets from others, as if the nearest shards were
- *     read, and all of them beside the target; one repair may be larger, alone
+ * Limits on the concurrent repairs that one process schedules.
+ * 
+ * <p>Less urgent repairs leave headroom, so that more urgent ones need not wait: {@link Urgency#PATIENT} repairs use up to half of the budget, {@link Urgency#SOON} three quarters, and moves a quarter. When gateway reads slow down, the {@link Pace} reduces these limits further. Chunks at the write quorum keep at least half of their limit, and chunks with k available shards are never throttled.
+ * @param repairsMax commands in flight
+ * @param repairsPerNodeMax commands in flight per target node
+ * @param bytesMax bytes that in-flight repairs read and write; a single repair may exceed it
+ * @param bytesPerNodeMax bytes to be written to one node; a single shard may exceed it
+ * @param bytesPerLinkMax bytes that one datacenter receives from others, assuming that the nearest shards are read from the target's datacenter; a single repair may exceed it
  */
 public record RepairBudget(
         int repairsMax,
@@ -25,15 +20,16 @@ public record RepairBudget(
         long bytesPerNodeMax,
         long bytesPerLinkMax) {
     /**
-     * Some 50 repairs of a 4 MiB chunk, so that agents have some before them while outcomes are on
-     * their way; what an agent carries out at once is bounded by itself.
-     */
+ * About 50 repairs of 4 MiB chunks, which keeps agents busy while outcomes are in transit. Each agent bounds its own concurrency.
+ */
     public static final RepairBudget DEFAULT =
             new RepairBudget(64, 16, 256L << 20, 64L << 20, 128L << 20);
 
     private static final int EIGHTHS = 8;
 
-    /** In each there is a part in which one repair more is begun than in the rest. */
+    /**
+ * Period over which a fractional limit is applied, by allowing one extra repair for part of it.
+ */
     private static final long ROUND_MS = 2_000;
 
     private static final double URGENT_SHARE_MIN = 0.5;
@@ -45,27 +41,30 @@ public record RepairBudget(
                 || bytesPerNodeMax < 1
                 || bytesPerLinkMax < 1
                 || bytesPerNodeMax > bytesMax) {
-            throw new IllegalArgumentException("expected positive limits: " + this);
+            throw new IllegalArgumentException("repair budget limits must be positive, and bytesPerNodeMax at most bytesMax: " + this);
         }
     }
 
-    /** Without a limit for links. */
+    /**
+ * Creates a budget without a cross-datacenter limit.
+ */
     public RepairBudget(
             int repairsMax, int repairsPerNodeMax, long bytesMax, long bytesPerNodeMax) {
         this(repairsMax, repairsPerNodeMax, bytesMax, bytesPerNodeMax, Long.MAX_VALUE);
     }
 
     /**
-     * Commands that may be under way now. Where the pace leaves a part of one, it is there for that
-     * part of the time: none for some of it, when there is no more.
-     */
+ * Returns how many commands may be in flight now. The fractional part of a throttled limit is granted for that fraction of the time, so the result can be 0.
+ */
     int repairsMax(Urgency urgency, Pace pace, long nowMs) {
         int most = Math.max(1, repairsMax * eighths(urgency) / EIGHTHS);
         double passed = (double) Math.floorMod(nowMs, ROUND_MS) / ROUND_MS;
         return (int) Math.floor(most * share(urgency, pace.ofCluster()) + passed);
     }
 
-    /** Of these, with one node as target. */
+    /**
+ * Returns how many commands may be in flight to one target node.
+ */
     int repairsPerNodeMax(Urgency urgency, Pace pace, NodeId node) {
         return Math.max(1, (int) (repairsPerNodeMax * share(urgency, pace.of(node))));
     }

@@ -17,7 +17,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** One epoch of the cluster map, as repair asks it. Immutable. */
+/**
+ * A view of one cluster map epoch for repair decisions. Immutable.
+ */
 public final class RepairCluster {
     private final long epoch;
     private final Map<NodeId, NodeInfo> nodes = new HashMap<>();
@@ -46,12 +48,16 @@ public final class RepairCluster {
         return epoch;
     }
 
-    /** Whether an operator ordered that no shard is moved but off draining nodes. */
+    /**
+ * Returns whether an operator paused all moves except those off draining nodes.
+ */
     public boolean isRebalancePaused() {
         return rebalancePaused;
     }
 
-    /** Nodes that take shards, in any order. */
+    /**
+ * Returns the nodes that accept new shards, in no particular order.
+ */
     public Stream<NodeInfo> takers() {
         return nodes.values().stream().filter(node -> node.health().takesShards());
     }
@@ -60,36 +66,40 @@ public final class RepairCluster {
         return Optional.ofNullable(nodes.get(id));
     }
 
-    /** Where a node stands; empty when there is no such node. */
+    /**
+ * Returns the node's datacenter, or an empty string for an unknown node.
+ */
     String datacenter(NodeId id) {
         NodeInfo node = nodes.get(id);
         return node == null ? "" : node.location().datacenter();
     }
 
     /**
-     * Shards of a chunk that a datacenter may hold: by the datacenters that have members which
-     * stay, whether they answer or not.
-     */
+ * Returns how many shards of a chunk one datacenter may hold. Counts every datacenter with a member that is neither draining nor offline, reachable or not.
+ */
     public int perDatacenterMax(StorageClass rules) {
         return rules.perDatacenterMax(datacenters);
     }
 
     /**
-     * Whether shards there may come back by themselves: the node failed, and is still a member that
-     * nobody replaces.
-     */
+ * Returns whether the node failed but may still return, because it is a member without a replacement.
+ */
     boolean mayReturn(NodeId id) {
         return node(id).filter(
                         node -> node.health() == NodeHealth.FAILED && node.successor() == null)
                 .isPresent();
     }
 
-    /** The node that is to have what this one has, or had. */
+    /**
+ * Returns the node that replaces this one, if any.
+ */
     Optional<NodeInfo> successor(NodeId id) {
         return node(id).map(NodeInfo::successor).flatMap(this::node);
     }
 
-    /** Nodes that take shards, in the order in which placement would take them for the chunk. */
+    /**
+ * Returns the writable nodes in placement's order of preference for the chunk.
+ */
     Stream<NodeInfo> preferred(ChunkId chunk, StorageClass rules) {
         return switch (placement.choose(chunk, rules)) {
             case Chosen chosen ->

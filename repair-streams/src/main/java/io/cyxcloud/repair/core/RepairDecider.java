@@ -15,13 +15,14 @@ import io.cyxcloud.repair.core.RepairDecision.Why;
 import java.util.List;
 
 /**
- * Decides what is done about a chunk that is not whole, or not where it is to stay: a chain of
- * checks, the first that has something to say decides. A function of its arguments.
- *
- * <p>A chunk that is released or complete has no row and is not asked about.
+ * Decides how to handle a chunk that has missing shards or shards to move. It is a pure function that runs a chain of checks, and the first check that applies decides.
+ * 
+ * <p>Released and fully redundant chunks have no row and are never passed in.
  */
 public final class RepairDecider {
-    /** Nodes that are busy are looked at again after this; some repairs have ended by then. */
+    /**
+ * Retry delay when all target nodes are busy. Some repairs will have ended by then.
+ */
     private static final long BUSY_MS = 1_000;
 
     private final RepairLimits limits;
@@ -31,11 +32,10 @@ public final class RepairDecider {
     }
 
     /**
-     * What to do now.
-     *
-     * @param row as {@link RepairFold} keeps it; a command whose lease ended is not in it any more
-     * @param load what is under way already, as the task that asks shares it
-     */
+ * Returns the next action for the chunk.
+ * @param row the row from {@link RepairFold}, with any expired command already removed
+ * @param load the calling task's view of the in-flight repairs
+ */
     public RepairDecision decide(
             ChunkId chunk, RepairRow row, RepairCluster cluster, RepairShare load, long nowMs) {
         ChunkSurvey survey = row.survey();
@@ -93,14 +93,14 @@ public final class RepairDecider {
 
     private static String reason(RepairRow row, RepairCluster cluster) {
         if (!row.missing().isEmpty()) {
-            return row.leftCount() + " of " + row.survey().scheme().totalShards() + " left";
+            return row.leftCount() + " of " + row.survey().scheme().totalShards() + " shards available";
         }
         boolean isReplaced =
                 row.survey().holders().stream()
                         .filter(holder -> row.leaving().contains(holder.index()))
                         .anyMatch(holder -> cluster.successor(holder.node()).isPresent());
         if (isReplaced) {
-            return "on a node that is replaced";
+            return "on a node that is being replaced";
         }
         boolean isDrained =
                 row.survey().holders().stream()
@@ -109,10 +109,12 @@ public final class RepairDecider {
                                 cluster.node(holder.node())
                                         .filter(NodeInfo::isLeaving)
                                         .isPresent());
-        return isDrained ? "on draining nodes only" : "ordered to another node";
+        return isDrained ? "on draining nodes only" : "rebalancing move";
     }
 
-    /** Missing shards that no node's return brings back. */
+    /**
+ * Returns the missing shards that no returning node can bring back.
+ */
     private static List<Integer> goneForGood(RepairRow row, RepairCluster cluster) {
         return row.missing().stream()
                 .filter(index ->

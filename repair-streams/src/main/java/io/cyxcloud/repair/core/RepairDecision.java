@@ -2,38 +2,61 @@ package io.cyxcloud.repair.core;
 
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 
-/** What is to be done about a chunk now. */
+/**
+ * The next action for a chunk.
+ */
 public sealed interface RepairDecision {
-    /** Sends a command. */
+    /**
+ * Send a repair command.
+ */
     record Send(RepairScheduled command) implements RepairDecision {}
 
     /**
-     * Nothing yet.
-     *
-     * @param untilMs when to look again, Unix ms
-     */
+ * Do nothing yet.
+ * @param untilMs when to decide again, Unix ms
+ */
     record Wait(Why why, long untilMs) implements RepairDecision {}
 
-    /** Nothing until something new is told of the chunk. */
+    /**
+ * Do nothing until the next event for the chunk.
+ */
     record Rest(Why why) implements RepairDecision {}
 
-    /** Why nothing is done. */
+    /**
+ * The reason why no command is sent.
+ */
     enum Why {
-        /** Nothing is missing, and nothing is to be moved. */
+        /**
+ * No shard is missing or needs to move.
+ */
         WHOLE,
-        /** What is left does not give the chunk: only a node that returns helps. */
+        /**
+ * The available shards cannot be decoded. Only a returning node can help.
+ */
         LOST,
-        /** A command is under way, and its lease has not ended. */
+        /**
+ * A command is in flight and its lease has not expired.
+ */
         UNDER_WAY,
-        /** The last attempt failed a moment ago. */
+        /**
+ * The backoff after the last attempt has not elapsed.
+ */
         PAUSE,
-        /** The nodes may return. */
+        /**
+ * The failed nodes are still within their grace period.
+ */
         GRACE,
-        /** No node may take any of the shards. */
+        /**
+ * No node is eligible for any of the shards.
+ */
         NO_TARGET,
-        /** The nodes that could take it have enough to do. */
+        /**
+ * All eligible nodes are at their repair limit.
+ */
         NODE_BUDGET,
-        /** As much is under way as may be. */
+        /**
+ * The repair budget is exhausted.
+ */
         BUDGET
     }
 }

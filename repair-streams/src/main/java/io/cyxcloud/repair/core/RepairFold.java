@@ -22,14 +22,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Folds what is told of a chunk, and the outcomes of its repairs, into its row; null while nothing
- * is to be repaired or moved.
- *
- * <p>That a shard was rebuilt follows from its node's acknowledgement, which comes as a new word on
- * the chunk. The outcome of a repair says only that the command has ended.
+ * Folds chunk events and repair outcomes into a chunk's row. The row is null when nothing needs to be repaired or moved.
+ * 
+ * <p>A shard counts as rebuilt only through its node's acknowledgement, which arrives as a new chunk event. A repair outcome only ends the command.
  */
 public final class RepairFold {
-    /** What is remembered of a chunk's failed attempts. */
+    /**
+ * Number of failed target nodes remembered per chunk.
+ */
     private static final int FAILED_NODES_MAX = 16;
 
     /** Tolerated between repair processes; also covers the longest wait for a target. */
@@ -38,10 +38,9 @@ public final class RepairFold {
     private RepairFold() {}
 
     /**
-     * A word on the chunk.
-     *
-     * @param toldMs when it was told, by the clock of whoever told it
-     */
+ * Applies a chunk event.
+ * @param toldMs the event's timestamp, by the producer's clock
+ */
     public static @Nullable RepairRow apply(
             @Nullable RepairRow row, ChunkEvent event, long toldMs, long nowMs) {
         return switch (event) {
@@ -54,7 +53,7 @@ public final class RepairFold {
                 if (degraded.missing().isEmpty()) {
                     yield null;
                 }
-                long sinceMs = Math.min(toldMs, nowMs); // a clock ahead must not put it off
+                long sinceMs = Math.min(toldMs, nowMs); // a producer clock that is ahead must not delay the repair
                 yield row == null
                         ? RepairRow.of(
                                 degraded.missing(), degraded.leftCount(), survey, sinceMs, nowMs)
@@ -79,7 +78,9 @@ public final class RepairFold {
         return before.withLeaving(said.leaving(), said.leftCount(), said.survey(), nowMs);
     }
 
-    /** The outcome for one shard. That of another attempt than the one under way is late. */
+    /**
+ * Applies the outcome for one shard. Outcomes of earlier attempts are ignored.
+ */
     public static RepairRow apply(
             RepairRow row, RepairEvent event, RepairLimits limits, long nowMs) {
         return switch (event) {
@@ -99,9 +100,8 @@ public final class RepairFold {
     }
 
     /**
-     * Returns the row made due now if a clock that was far ahead wrote it, otherwise the row
-     * itself. Its lease, pause or grace period would delay the repair until that clock's time.
-     */
+ * Makes the row due now if it was written by a clock that was far ahead, and otherwise returns it unchanged. Its lease, backoff or grace period would delay the repair until that clock's time.
+ */
     public static RepairRow withoutFutureTimes(RepairRow row, RepairLimits limits, long nowMs) {
         long waitMsMax =
                 Math.max(limits.graceMs(), Math.max(limits.leaseMs(), limits.pauseMsMax()));
@@ -122,7 +122,9 @@ public final class RepairFold {
                 .withLeaving(row.leaving(), row.leftCount(), row.survey(), nowMs);
     }
 
-    /** The lease of the command under way has ended, and some outcomes are not known. */
+    /**
+ * Ends the in-flight command after its lease expired. Targets without an outcome count as failed.
+ */
     public static RepairRow leaseEnded(RepairRow row, RepairLimits limits, long nowMs) {
         RepairScheduled command = row.underWay();
         if (command == null) {
@@ -137,7 +139,9 @@ public final class RepairFold {
         return ended(row, failed, limits, nowMs);
     }
 
-    /** With the outcome for one shard; {@code attempt} is 0 where the event does not say it. */
+    /**
+ * Records the outcome for one shard. {@code attempt} is 0 if the event does not carry it.
+ */
     private static RepairRow answered(
             RepairRow row,
             RepairEvent event,
@@ -167,10 +171,8 @@ public final class RepairFold {
     }
 
     /**
-     * Also after a success the chunk is not looked at for a moment: the acknowledgements of its
-     * nodes are on their way, and without them it would be rebuilt again. Attempts that bring
-     * nothing back, whatever the agent says of them, become ever more seldom.
-     */
+ * Ends the attempt and starts a backoff. The backoff also follows a success, because the chunk would otherwise be rebuilt again before the nodes' acknowledgements arrive. It grows with each attempt that restores no shard, whatever the agent reported.
+ */
     private static RepairRow ended(
             RepairRow row, List<NodeId> failed, RepairLimits limits, long nowMs) {
         long pausedUntilMs = nowMs + limits.pauseMsAfter(row.attempts());

@@ -1,25 +1,28 @@
 package io.cyxcloud.repair.core;
 
 /**
- * When repairs begin, and begin again. All in ms.
- *
- * @param graceMs a node that failed may return within this time, while {@link Urgency#PATIENT}
- * @param leaseMs from a command to the next attempt when nothing is heard of it
- * @param pauseMs wait after a first attempt that failed; it doubles with every further one
- * @param pauseMsMax up to this; a repair is never given up
- * @param noTargetMs first wait when no node can take a shard
+ * Timing of repairs and their retries, in milliseconds.
+ * @param graceMs time that a failed node has to return while the urgency is {@link Urgency#PATIENT}
+ * @param leaseMs time after which a command without an outcome is retried
+ * @param pauseMs backoff after the first failed attempt; doubles with each further one
+ * @param pauseMsMax upper bound of the backoff; a repair is never abandoned
+ * @param noTargetMs initial retry delay when no node can accept a shard
  */
 public record RepairLimits(
         long graceMs, long leaseMs, long pauseMs, long pauseMsMax, long noTargetMs) {
     private static final long SECOND = 1_000;
     private static final long MINUTE = 60 * SECOND;
 
-    /** Ten minutes to start a machine again, and some to notice that it is down. */
+    /**
+ * Ten minutes to restart a machine, plus time to notice that it is down.
+ */
     public static final long GRACE_MS = 15 * MINUTE;
 
     public static final RepairLimits DEFAULT = of(GRACE_MS);
 
-    /** A cluster without room is not asked about each of its chunks more often, in the long run. */
+    /**
+ * Upper bound of the retry delay per chunk in a cluster without eligible targets.
+ */
     private static final long NO_TARGET_MS_MAX = 15 * MINUTE;
 
     private static final int NO_TARGET_PARTS = 4;
@@ -32,25 +35,28 @@ public record RepairLimits(
                 || pauseMsMax < pauseMs
                 || noTargetMs < 1
                 || noTargetMs > NO_TARGET_MS_MAX) {
-            throw new IllegalArgumentException("expected positive, rising times: " + this);
+            throw new IllegalArgumentException("repair timing limits are out of range: " + this);
         }
     }
 
-    /** The others do not depend on the cluster. */
+    /**
+ * Returns limits with the given grace period. The other values do not depend on the cluster.
+ */
     public static RepairLimits of(long graceMs) {
         return new RepairLimits(graceMs, 5 * MINUTE, 5 * SECOND, 5 * MINUTE, 30 * SECOND);
     }
 
     /**
-     * The wait when no node can take a shard: a quarter of the time that it is missing already.
-     *
-     * @param ageMs since the shards are missing
-     */
+ * Returns the retry delay when no node can accept a shard: a quarter of its age, within bounds.
+ * @param ageMs how long the shards have been missing
+ */
     public long noTargetMs(long ageMs) {
         return Math.clamp(ageMs / NO_TARGET_PARTS, noTargetMs, NO_TARGET_MS_MAX);
     }
 
-    /** The wait after so many attempts in a row that did not bring a shard back. */
+    /**
+ * Returns the backoff after this many consecutive attempts that restored no shard.
+ */
     public long pauseMsAfter(int attempts) {
         int doublings = Math.clamp(attempts - 1L, 0, DOUBLINGS_MAX);
         return Math.min(pauseMsMax, pauseMs << doublings);

@@ -18,11 +18,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The repairs under way, as the decisions' rows have them, and whether one more is within the
- * budget. Not thread-safe: whoever decides and begins holds its lock.
- *
- * <p>The tasks of a process share it, and each knows only its own chunks. So that none takes what a
- * more urgent chunk of another one waits for, it holds what each was refused last.
+ * Tracks in-flight repairs and checks whether another one fits the budget. Not thread-safe: callers must hold this object's lock while they decide and begin a repair.
+ * 
+ * <p>All tasks of a process share one instance, but each task knows only its own chunks. The instance records the urgency at which each task was last blocked, so that no task takes capacity that a more urgent chunk is waiting for.
  */
 public final class RepairLoad {
     private final RepairBudget budget;
@@ -35,29 +33,31 @@ public final class RepairLoad {
     private long bytes;
 
     /**
-     * A repair under way.
-     *
-     * @param arriving bytes that each datacenter gets from others
-     */
+ * The budget reserved by one in-flight repair.
+ * @param arriving bytes that each datacenter receives from others
+ */
     private record Taken(
             List<ShardTarget> targets, long shardBytes, long bytes, Map<String, Long> arriving) {}
 
     /**
-     * Nothing is under way.
-     *
-     * @param pace what leaves reads of gateways as they are; asked at each decision
-     */
+ * Creates a tracker with no repairs in flight.
+ * @param pace supplies the throttle that protects gateway reads; called for each decision
+ */
     public RepairLoad(RepairBudget budget, Supplier<Pace> pace) {
         this.budget = budget;
         this.pace = pace;
     }
 
-    /** For a cluster that nobody else uses. */
+    /**
+ * Creates an unthrottled tracker.
+ */
     public RepairLoad(RepairBudget budget) {
         this(budget, () -> Pace.FULL);
     }
 
-    /** Whether the whole has room for a repair of these shards that a task asks for. */
+    /**
+ * Returns whether the process-wide budget allows the task to repair these shards.
+ */
     boolean hasRoom(
             RepairShare task,
             Urgency urgency,
@@ -78,7 +78,9 @@ public final class RepairLoad {
                         || bytes + bytesOf(survey, shards) <= budget.bytesMax(urgency));
     }
 
-    /** A task's chunk of this urgency waits for the budget; null: none does, as far as is known. */
+    /**
+ * Records the urgency of the task's chunk that is waiting for budget, or null if none is known.
+ */
     void refused(RepairShare task, @Nullable Urgency urgency) {
         if (urgency == null) {
             refused.remove(task);
@@ -88,9 +90,8 @@ public final class RepairLoad {
     }
 
     /**
-     * Nodes that may take one more shard, and whose datacenters may get what it is rebuilt of. For
-     * one decision, by one thread: what holds for a datacenter is found out once.
-     */
+ * Returns a predicate for nodes that can accept another shard and whose datacenter can receive its source shards. It caches per datacenter, so use it for one decision on one thread.
+ */
     Predicate<NodeId> nodesWithRoom(
             Urgency urgency, ChunkSurvey survey, List<Integer> shards, RepairCluster cluster) {
         Map<String, Boolean> links = new HashMap<>();
@@ -144,7 +145,9 @@ public final class RepairLoad {
         }
     }
 
-    /** Of a chunk that is not being repaired: no effect. */
+    /**
+ * Releases the chunk's reservation, if it has one.
+ */
     void end(ChunkId chunk) {
         Taken taken = repairs.remove(chunk);
         if (taken == null) {
@@ -165,12 +168,16 @@ public final class RepairLoad {
         }
     }
 
-    /** Repairs under way. */
+    /**
+ * Returns the number of repairs in flight.
+ */
     public int count() {
         return repairs.size();
     }
 
-    /** What is read elsewhere when all that is there is read first. */
+    /**
+ * Returns the bytes read from other datacenters, assuming that local shards are read first.
+ */
     private static long arriving(
             String datacenter, ChunkSurvey survey, List<Integer> shards, RepairCluster cluster) {
         Set<Integer> there =
@@ -184,7 +191,9 @@ public final class RepairLoad {
         return (long) survey.shardSizeBytes() * Math.max(0, read - there.size());
     }
 
-    /** What is read, as if no other shard were missing, and what is written. */
+    /**
+ * Returns the bytes read and written, assuming that no other shard is missing.
+ */
     private static long bytesOf(ChunkSurvey survey, List<Integer> shards) {
         return (long) survey.shardSizeBytes()
                 * (survey.scheme().shardsRead(shards) + shards.size());

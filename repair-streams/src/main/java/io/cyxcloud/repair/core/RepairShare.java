@@ -10,8 +10,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * One task's part in the load that all tasks of a process share: what it began, and the most urgent
- * of what it was refused in its last round. Not thread-safe: whoever calls holds the load's lock.
+ * One task's part of the process-wide {@link RepairLoad}: the repairs that it began, and the highest urgency that was blocked in its last round. Not thread-safe: callers must hold the load's lock.
  */
 public final class RepairShare {
     private final RepairLoad load;
@@ -21,23 +20,31 @@ public final class RepairShare {
         this.load = load;
     }
 
-    /** Whether the whole has room, and no other task waits for it with something more urgent. */
+    /**
+ * Returns whether the budget has capacity and no other task is waiting with a more urgent chunk.
+ */
     boolean hasRoom(Urgency urgency, ChunkSurvey survey, List<Integer> shards, long nowMs) {
         return load.hasRoom(this, urgency, survey, shards, nowMs);
     }
 
-    /** Nodes that may take one more shard now; for one decision. */
+    /**
+ * Returns a predicate for nodes that can accept another shard. Valid for one decision.
+ */
     Predicate<NodeId> nodesWithRoom(
             Urgency urgency, ChunkSurvey survey, List<Integer> shards, RepairCluster cluster) {
         return load.nodesWithRoom(urgency, survey, shards, cluster);
     }
 
-    /** The task looks at what is due, the most urgent first: what it was refused before is over. */
+    /**
+ * Starts a pass over the due chunks, most urgent first, and clears the task's blocked state.
+ */
     public void beginRound() {
         load.refused(this, null);
     }
 
-    /** The budget had no room for a chunk of this urgency: the round's last. */
+    /**
+ * Records that the round ended because the budget had no capacity for this urgency.
+ */
     public void refused(Urgency urgency) {
         load.refused(this, urgency);
     }
@@ -47,7 +54,9 @@ public final class RepairShare {
         leaseEndMsByChunk.put(command.shard().chunk(), command.leaseEndMs());
     }
 
-    /** Returns whether the chunk was being repaired. */
+    /**
+ * Ends the chunk's repair and returns whether one was in flight.
+ */
     public boolean end(ChunkId chunk) {
         if (leaseEndMsByChunk.remove(chunk) == null) {
             return false;
@@ -56,7 +65,9 @@ public final class RepairShare {
         return true;
     }
 
-    /** Chunks whose command should have ended by now. */
+    /**
+ * Returns the chunks whose command lease has expired.
+ */
     public List<ChunkId> overdue(long nowMs) {
         return leaseEndMsByChunk.entrySet().stream()
                 .filter(begun -> begun.getValue() <= nowMs)
@@ -64,7 +75,9 @@ public final class RepairShare {
                 .toList();
     }
 
-    /** The task goes elsewhere: all of it. */
+    /**
+ * Releases all of the task's reservations when the task migrates.
+ */
     public void endAll() {
         leaseEndMsByChunk.keySet().forEach(load::end);
         leaseEndMsByChunk.clear();

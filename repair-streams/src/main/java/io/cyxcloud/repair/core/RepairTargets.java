@@ -23,17 +23,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses where the shards of one chunk are rebuilt: on the node that takes the place of the one
- * which had the shard, if an operator named one; where the shard was, if that node lives and takes
- * shards; otherwise where placement would put it. Never two shards on one node, and no more in a
- * datacenter than the storage class allows, and none outside of those that the chunk is bound to;
- * racks with fewer shards of the chunk come first.
- *
- * <p>Each index counts once, where one copy of it is. A node that has only a spare copy, as one
- * that returned after its shard was rebuilt, may take a shard when no other node can. One whose
- * copy is being deleted takes none until it has said so: it might delete what it was given.
- *
- * <p>For one choice that is not empty, by one thread.
+ * Chooses the target nodes for the shards of one chunk. It prefers the replacement that an operator named for the shard's node, then the original node if it is alive and writable, then placement's choice. It never puts two shards on one node, exceeds the storage class's datacenter limit, or leaves the chunk's region. Racks with fewer shards of the chunk come first.
+ * 
+ * <p>Each shard index is counted on one of its copies. A node with only a spare copy, such as one that returned after its shard was rebuilt, is used when no other node is eligible. A node whose copy is being deleted is excluded until it confirms the deletion, because it might delete the new shard.
+ * 
+ * <p>An instance is valid for one non-empty choice. Not thread-safe.
  */
 final class RepairTargets {
     private final ChunkId chunk;
@@ -48,12 +42,10 @@ final class RepairTargets {
     private @Nullable List<NodeInfo> preferred;
 
     /**
-     * Before anything is chosen.
-     *
-     * @param wanted shards that are left nowhere, or are to leave where they are and do not count
-     *     there; the others are left, or on their way
-     * @param leave which of the two
-     */
+ * Counts the existing copies.
+ * @param wanted shards that are missing, or that must move and so do not count on their current node; all others are available or being written
+ * @param leave true if the wanted shards must move, false if they are missing
+ */
     private RepairTargets(
             ChunkId chunk,
             ChunkSurvey survey,
@@ -75,26 +67,32 @@ final class RepairTargets {
             }
         }
         Map<Integer, List<NodeInfo>> copies = copies(counted, Set.copyOf(wanted));
-        // those with a single copy leave no choice, and so come before the others
+        // Count shards with a single copy first, because they leave no choice.
         copies.values().stream().filter(nodes -> nodes.size() == 1).forEach(this::count);
         copies.values().stream().filter(nodes -> nodes.size() > 1).forEach(this::count);
         copies.values().forEach(nodes -> nodes.forEach(node -> spare.add(node.id())));
         spare.removeAll(taken);
     }
 
-    /** For shards that are left nowhere. */
+    /**
+ * Returns a chooser for shards that have no available copy.
+ */
     static RepairTargets ofMissing(
             ChunkId chunk, ChunkSurvey survey, List<Integer> missing, RepairCluster cluster) {
         return new RepairTargets(chunk, survey, missing, false, cluster);
     }
 
-    /** For shards that leave the nodes which have them. */
+    /**
+ * Returns a chooser for shards that must move off their nodes.
+ */
     static RepairTargets ofLeaving(
             ChunkId chunk, ChunkSurvey survey, List<Integer> leaving, RepairCluster cluster) {
         return new RepairTargets(chunk, survey, leaving, true, cluster);
     }
 
-    /** Nodes that have each index or, when none has it, are to have it. */
+    /**
+ * Returns the nodes that store each index or, if there are none, the nodes assigned to it.
+ */
     private Map<Integer, List<NodeInfo>> copies(List<ShardHolder> holders, Set<Integer> missing) {
         Map<Integer, List<NodeInfo>> copies = new TreeMap<>();
         Map<Integer, List<NodeInfo>> awaited = new TreeMap<>();
@@ -114,7 +112,9 @@ final class RepairTargets {
         return copies;
     }
 
-    /** Counts an index on one of its nodes: one without another, in the emptiest datacenter. */
+    /**
+ * Counts an index on one of its nodes, preferring an unoccupied node in the emptiest datacenter.
+ */
     private void count(List<NodeInfo> nodes) {
         nodes.stream()
                 .min(
@@ -124,12 +124,11 @@ final class RepairTargets {
     }
 
     /**
-     * A node for each shard that can have one.
-     *
-     * @param avoided nodes that failed lately; taken when there is no other
-     * @param hasRoom nodes that may take a shard now
-     * @param waits whether a shard rather waits than that its node's successor does not get it
-     */
+ * Returns a target for each shard that has an eligible node.
+ * @param avoided nodes that failed recently; used only if there is no other
+ * @param hasRoom tests whether a node can accept a shard now
+ * @param waits whether a shard waits for a busy replacement node instead of going elsewhere
+ */
     List<ShardTarget> choose(
             List<Integer> indexes,
             Collection<NodeId> avoided,
@@ -180,14 +179,18 @@ final class RepairTargets {
         targets.put(index, node.id());
     }
 
-    /** Nodes that are to have what the shard's nodes have, or had. */
+    /**
+ * Returns the replacements of the nodes that stored the shard.
+ */
     private Stream<NodeInfo> successors(int index) {
         return survey.holders().stream()
                 .filter(holder -> holder.index() == index && isStored(holder))
                 .flatMap(holder -> cluster.successor(holder.node()).stream());
     }
 
-    /** Nodes that had the shard or were to have it. */
+    /**
+ * Returns the nodes that held the shard or were assigned to it.
+ */
     private Stream<NodeInfo> inPlace(int index) {
         return survey.holders().stream()
                 .filter(holder -> holder.index() == index)
@@ -234,7 +237,9 @@ final class RepairTargets {
         return countByRack.getOrDefault(node.location().toString(), 0);
     }
 
-    /** For one shard: a node that is the only one with two of them counts twice. */
+    /**
+ * Counts one shard on the node. A node with the only copies of two shards is counted twice.
+ */
     private void take(NodeInfo node) {
         taken.add(node.id());
         countByDatacenter.merge(node.location().datacenter(), 1, Integer::sum);

@@ -4,20 +4,29 @@ import io.cyxcloud.events.state.RepairRow;
 import io.cyxcloud.events.value.RedundancyScheme;
 import java.util.BitSet;
 
-/** How soon a chunk must be repaired, by what is left of it; the most urgent first. */
+/**
+ * How soon a chunk must be repaired, based on its available shards. Most urgent first.
+ */
 public enum Urgency {
-    /** The next loss may lose data: k shards are left. Everything else waits for it. */
+    /**
+ * The next loss may lose data (k shards are available). All other repairs wait.
+ */
     LAST(0),
-    /** No more losses are survived than the write quorum survives: no more than it are left. */
+    /**
+ * The chunk tolerates no more losses than it would with only the write quorum available.
+ */
     URGENT(1),
     /**
-     * The same with the scheme's repair threshold; and of a chunk that is lost, until nodes return,
-     * a shard that its local group still gives.
-     */
+ * The chunk is at or below the scheme's repair threshold. Also applies to a lost chunk with a shard that its local group can still rebuild.
+ */
     SOON(2),
-    /** More: a node that failed has time to return. */
+    /**
+ * The chunk is above the repair threshold, so a failed node is given time to return.
+ */
     PATIENT(3),
-    /** Nothing is missing, but some shards are to leave the nodes that have them. */
+    /**
+ * No shard is missing, but some must move to other nodes.
+ */
     MOVE(4);
 
     private final int rank;
@@ -26,17 +35,23 @@ public enum Urgency {
         this.rank = rank;
     }
 
-    /** Its place in the order; 0 for the most urgent. In keys of stores: never changed. */
+    /**
+ * Returns the rank, where 0 is most urgent. Ranks are part of store keys and must not change.
+ */
     public int rank() {
         return rank;
     }
 
-    /** Whether anything of a chunk can be rebuilt or moved. */
+    /**
+ * Returns whether any shard of the chunk can be rebuilt or moved.
+ */
     public static boolean isAny(RepairRow row) {
         return row.survey().scheme().isDecodable(row.left()) || !row.rebuildable().isEmpty();
     }
 
-    /** Of a chunk of which something is to be rebuilt or moved, and can be. */
+    /**
+ * Returns the urgency of a chunk for which {@link #isAny} holds.
+ */
     public static Urgency of(RepairRow row) {
         if (row.missing().isEmpty()) {
             return MOVE;
@@ -46,11 +61,13 @@ public enum Urgency {
         return scheme.isDecodable(left) ? of(scheme, left) : SOON;
     }
 
-    /** Of a chunk that can be read, by the indexes of the shards that are left. */
+    /**
+ * Returns the urgency of a decodable chunk, given the indexes of its available shards.
+ */
     public static Urgency of(RedundancyScheme scheme, BitSet left) {
         int survived = scheme.lossesSurvived(left);
         if (survived < 0) {
-            throw new IllegalArgumentException(left + " are left: nothing can be rebuilt");
+            throw new IllegalArgumentException("cannot rebuild from the available shards " + left);
         }
         if (survived == 0) {
             return LAST;

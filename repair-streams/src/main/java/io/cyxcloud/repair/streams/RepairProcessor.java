@@ -40,19 +40,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Words on chunks and outcomes of repairs of one partition: fold; and, at each tick and whenever a
- * repair has ended, decide about what is due, the most urgent first. The load is shared with the
- * other tasks of the process.
+ * Folds the chunk events and repair outcomes of one partition. On each tick, and whenever a repair ends, it decides on the due chunks, most urgent first. The repair load is shared with the process's other tasks.
  */
 final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]> {
     private static final Logger LOG = LoggerFactory.getLogger(RepairProcessor.class);
     private static final AvroCodec<RepairCommand> COMMAND = AvroCodec.strict(RepairCommand.class);
     private static final Duration TICK = Duration.ofMillis(250);
 
-    /** Of each urgency; some 20 us each. */
+    /**
+ * Limit per urgency. A decision takes about 20 us.
+ */
     private static final int LOOKS_PER_TICK_MAX = 500;
 
-    /** One takes the place of the one that ended; some have to wait for a node. */
+    /**
+ * One repair replaces the one that ended, but some candidates have to wait for a node.
+ */
     private static final int LOOKS_PER_END_MAX = 20;
 
     private final RepairLimits limits;
@@ -67,7 +69,7 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
     private RepairTable table;
     private boolean hasEnded;
 
-    @SuppressWarnings("NullAway.Init") // init() comes before process()
+    @SuppressWarnings("NullAway.Init") // init() runs before process()
     RepairProcessor(
             RepairLimits limits,
             RepairLoad load,
@@ -88,7 +90,7 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         context = taskContext;
         table = new RepairTable(store);
         cluster = RepairCluster.over(map.get());
-        forget(); // the same instance is started again when its last words were taken back
+        forget(); // the same instance is initialized again after an aborted transaction
         table.forEach((chunk, row) -> resume(chunk, row, taskContext.currentSystemTimeMs()));
         var _ = taskContext.schedule(TICK, PunctuationType.WALL_CLOCK_TIME, this::tick);
     }
@@ -119,7 +121,9 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         }
     }
 
-    /** Skips a foreign record. Throws at a record of newer software, which stops this task. */
+    /**
+ * Skips a foreign record. Throws on a record from a newer version, which stops this task.
+ */
     private static <T> Optional<T> read(
             RecordDecoder<T> decoder, Record<byte[], byte[]> record, RecordMetadata at) {
         return decoder.read(
@@ -139,7 +143,9 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         }
     }
 
-    /** The task goes elsewhere, and what it began with it. */
+    /**
+ * Releases the task's budget reservations, because its repairs migrate with it.
+ */
     @Override
     public void close() {
         forget();
@@ -165,11 +171,13 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         if (now.epoch() != cluster.epoch()) {
             cluster = RepairCluster.over(now);
         }
-        endOverdue(nowMs); // first: what they hold of the budget may be all of it
+        endOverdue(nowMs); // first, because expired commands may hold the whole budget
         begin(nowMs, LOOKS_PER_TICK_MAX);
     }
 
-    /** Until the budget is used up, or so many of each urgency were looked at. */
+    /**
+ * Decides on due chunks until the budget is exhausted, at most {@code looksMax} per urgency.
+ */
     private void begin(long nowMs, int looksMax) {
         hasEnded = false;
         synchronized (load) {
@@ -181,7 +189,7 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
                     synchronized (load) {
                         share.refused(urgency);
                     }
-                    return; // no budget is left, for nothing that is less urgent either
+                    return; // less urgent chunks have no budget either
                 }
             }
         }
@@ -195,13 +203,15 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         for (ChunkId chunk : overdue) {
             RepairRow row = table.find(chunk);
             if (row != null) {
-                LOG.warn("nothing was heard of {} within its lease", row.underWay());
+                LOG.warn("lease of {} expired without an outcome", row.underWay());
                 become(chunk, row, RepairFold.leaseEnded(row, limits, nowMs));
             }
         }
     }
 
-    /** Returns whether it has to wait for the budget. */
+    /**
+ * Decides on a chunk and applies the decision. Returns true if the chunk must wait for budget.
+ */
     private boolean look(ChunkId chunk, long nowMs) {
         RepairRow row = table.find(chunk);
         if (row == null) {
@@ -221,7 +231,7 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
             }
             case Wait(Why why, long untilMs) -> {
                 if (why == Why.BUDGET) {
-                    return true; // it stays due, and keeps its place among the others
+                    return true; // the chunk stays due and keeps its position in the queue
                 }
                 become(chunk, row, row.withDue(untilMs));
                 return false;

@@ -18,12 +18,11 @@ import org.apache.kafka.streams.state.KeyValueStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store of one partition: a row for each chunk that is not whole or to be moved, and when each
- * is due, by urgency. Used by the task's thread only.
- *
+ * The repair store of one partition. It has a row for each chunk that is degraded or has shards to move, and an index of due times by urgency. Used only by the task's thread.
+ * 
  * <pre>
- * 'c' stream(16) chunk(4)                             its row
- * 'd' urgency(1) dueMs(8) stream(16) chunk(4)         nothing
+ * 'c' stream(16) chunk(4)                             repair row
+ * 'd' urgency(1) dueMs(8) stream(16) chunk(4)         empty value
  * </pre>
  */
 final class RepairTable {
@@ -34,7 +33,9 @@ final class RepairTable {
 
     private final KeyValueStore<Bytes, byte[]> store;
 
-    /** By rank; nothing is due before: what was there is gone, and would be passed over. */
+    /**
+ * Per urgency rank, a time before which nothing is due. Scans start there to skip tombstones.
+ */
     private final long[] dueFromMs = new long[Urgency.values().length];
 
     RepairTable(KeyValueStore<Bytes, byte[]> store) {
@@ -46,7 +47,9 @@ final class RepairTable {
         return row == null ? null : ROW.decode(row);
     }
 
-    /** Writes what differs, in the index of what is due as well; null for no row. */
+    /**
+ * Writes the changes to the row and its due index entry. A null row means that it is absent.
+ */
     void replace(ChunkId chunk, @Nullable RepairRow before, @Nullable RepairRow after) {
         Bytes dueBefore = before == null ? null : dueKey(chunk, before);
         Bytes dueAfter = after == null ? null : dueKey(chunk, after);
@@ -66,7 +69,9 @@ final class RepairTable {
         }
     }
 
-    /** Chunks that are due at a time, the longest due first. */
+    /**
+ * Returns up to {@code countMax} chunks that are due at the given time, longest overdue first.
+ */
     List<ChunkId> due(Urgency urgency, long nowMs, int countMax) {
         List<ChunkId> due = new ArrayList<>();
         int rank = urgency.rank();

@@ -22,13 +22,13 @@ import org.apache.kafka.streams.processor.StreamPartitioner;
 import org.apache.kafka.streams.state.Stores;
 
 /**
- * The application {@code cyx-repair}.
+ * The Kafka Streams topology of {@code cyx-repair}.
  *
  * <pre>
  * chunk-events, repair-events -> repairs [store] -> repair-commands
  * </pre>
  *
- * All three topics have the same number of partitions, by stream id.
+ * All three topics have the same number of partitions and are keyed by stream id.
  */
 public final class RepairTopology {
     static final String REPAIR_STORE = "repairs";
@@ -39,12 +39,11 @@ public final class RepairTopology {
     private RepairTopology() {}
 
     /**
-     * Builds it.
-     *
-     * @param load what is under way in this process; shared by all its tasks
-     * @param map the newest cluster map
-     * @param partitionCount of each of the three topics
-     */
+ * Builds the topology.
+ * @param load the process's in-flight repairs, shared by all of its tasks
+ * @param map supplies the latest cluster map
+ * @param partitionCount supplies the partition count of each of the three topics
+ */
     public static Topology build(
             RepairLimits limits,
             RepairLoad load,

@@ -11,8 +11,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.WriteBufferManager;
 
 /**
- * One memory budget for all partitions' stores: they hold only the repairs that are outstanding,
- * but are asked about every shard that is stored, which the filters answer.
+ * Gives the repair stores of all partitions one small, shared memory budget. The stores hold only outstanding repairs. They are queried for every stored shard, and Bloom filters serve those lookups.
  */
 public final class SmallRocksDb implements RocksDBConfigSetter {
     static {
@@ -25,7 +24,7 @@ public final class SmallRocksDb implements RocksDBConfigSetter {
     private static final long ARENA_BYTES = 64L << 10;
     private static final double FILTER_BITS_PER_KEY = 10;
 
-    // the budget is charged for write buffers as well
+    // Write buffers are also charged to this cache.
     private static final Cache CACHE = new LRUCache(BUDGET_BYTES, -1, false, 0.2);
     private static final WriteBufferManager BUFFERS =
             new WriteBufferManager(WRITE_BUFFERS_BYTES, CACHE);
@@ -44,7 +43,9 @@ public final class SmallRocksDb implements RocksDBConfigSetter {
         options.setAllowFAllocate(false); // 4 MiB per manifest would use up a full disk's reserve
     }
 
-    /** Nothing: cache and buffers are shared for the life of the process. */
+    /**
+ * Does nothing, because the cache and write buffers are shared for the life of the process.
+ */
     @Override
     public void close(String storeName, Options options) {}
 }

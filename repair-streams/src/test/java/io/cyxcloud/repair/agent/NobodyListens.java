@@ -2,7 +2,9 @@ package io.cyxcloud.repair.agent;
 
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 
-/** Where a test is not about what an agent tells. */
+/**
+ * A listener that ignores all calls.
+ */
 record NobodyListens() implements RepairListener {
     @Override
     public void began(RepairScheduled command) {}

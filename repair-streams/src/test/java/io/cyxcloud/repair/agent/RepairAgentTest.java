@@ -44,7 +44,9 @@ class RepairAgentTest {
 
     private final AtomicInteger outcomeCount = new AtomicInteger();
 
-    /** The first poll fails, and the first outcome is not taken. */
+    /**
+ * The first poll fails, and so does the first outcome append.
+ */
     @Test
     void itGoesOnAfterWhateverGoesWrong() {
         MockConsumer<byte[], byte[]> consumer = new MockConsumer<>("earliest");
@@ -54,7 +56,7 @@ class RepairAgentTest {
             consumer.rebalance(List.of(PARTITION));
             give(consumer, 0);
         });
-        consumer.schedulePollTask(() -> give(consumer, 0)); // a broker would have kept it
+        consumer.schedulePollTask(() -> give(consumer, 0)); // a real broker would redeliver the record
         RepairWork work =
                 new RepairWork(new NoChunk(_ -> {}), never(), new Outcomes(1), new NobodyListens());
         try (RepairAgent _ = new RepairAgent(consumer, work, 4)) {
@@ -64,7 +66,9 @@ class RepairAgentTest {
         assertThat(consumer.closed()).isTrue();
     }
 
-    /** The first one ends last: two at once are enough for the others to pass it. */
+    /**
+ * The first command ends last. A concurrency of two lets the others overtake it.
+ */
     @Test
     void aLongRepairHoldsUpNoOtherAndIsNotPassedOver() {
         MockConsumer<byte[], byte[]> consumer = new MockConsumer<>("earliest");
@@ -111,14 +115,16 @@ class RepairAgentTest {
 
     private static ShardRebuilder never() {
         return (_, _) -> {
-            throw new AssertionError("nothing is to be rebuilt");
+            throw new AssertionError("unexpected rebuild");
         };
     }
 
     private final class Outcomes implements RepairWork.Outcomes {
         private final int refused;
 
-        /** The log does not take the first ones. */
+        /**
+ * Fails the given number of initial appends.
+ */
         Outcomes(int refused) {
             this.refused = refused;
         }
@@ -126,27 +132,29 @@ class RepairAgentTest {
         @Override
         public CompletableFuture<?> append(RepairEvent event) {
             return outcomeCount.incrementAndGet() <= refused
-                    ? CompletableFuture.failedFuture(new KafkaException("not taken"))
+                    ? CompletableFuture.failedFuture(new KafkaException("append failed"))
                     : CompletableFuture.completedFuture(event);
         }
 
         @Override
         public CompletableFuture<?> append(ShardEvent event) {
-            throw new AssertionError("nothing is stored");
+            throw new AssertionError("unexpected shard event");
         }
     }
 
     private static final class NoChunk implements ChunkDirectory {
         private final IntConsumer asked;
 
-        /** Tells of each question which chunk it is about. */
+        /**
+ * Passes the chunk index of each lookup to the callback.
+ */
         NoChunk(IntConsumer asked) {
             this.asked = asked;
         }
 
         @Override
         public ChunkTarget choose(ChunkId chunk, StorageClass storageClass) {
-            throw new IllegalStateException("nothing is written");
+            throw new IllegalStateException("unexpected write");
         }
 
         @Override

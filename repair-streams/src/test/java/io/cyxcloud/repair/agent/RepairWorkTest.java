@@ -82,7 +82,7 @@ class RepairWorkTest {
 
     private static ShardRebuilder never() {
         return (_, _) -> {
-            throw new AssertionError("nothing is to be rebuilt");
+            throw new AssertionError("unexpected rebuild");
         };
     }
 
@@ -98,7 +98,7 @@ class RepairWorkTest {
                             assertThat(moved.to()).isEqualTo(NODE.id());
                             assertThat(moved.sources()).containsExactly(2, 3);
                         });
-        // the node itself says that it has it
+        // the node publishes its own acknowledgement
         assertThat(shardEvents).isEmpty();
     }
 
@@ -129,7 +129,7 @@ class RepairWorkTest {
                 NODE.id());
         assertThat(outcomes.subList(0, 3))
                 .extracting(outcome -> ((RepairFailed) outcome).reason())
-                .containsExactly("9 of 14", "disk full", "it is not in the cluster map");
+                .containsExactly("9 of 14", "disk full", "the target node is not in the cluster map");
         assertThat(outcomes.subList(0, 3))
                 .extracting(outcome -> ((RepairFailed) outcome).attempt())
                 .containsOnly(2);
@@ -145,8 +145,8 @@ class RepairWorkTest {
         assertThat(outcomes)
                 .extracting(outcome -> ((RepairCancelled) outcome).reason())
                 .containsExactly(
-                        "the shard is neither missing nor leaving any more",
-                        "the chunk is not needed any more");
+                        "the shard no longer needs to be rebuilt or moved",
+                        "the chunk is no longer referenced");
     }
 
     @Test
@@ -169,7 +169,7 @@ class RepairWorkTest {
         carryOut(Long.MAX_VALUE, never(), NODE.id(), OLD);
         assertThat(outcomes)
                 .extracting(outcome -> ((RepairFailed) outcome).reason())
-                .containsExactly("metadata does not answer", "metadata does not answer");
+                .containsExactly("metadata is unavailable", "metadata is unavailable");
     }
 
     private final class Recorded implements RepairWork.Outcomes {
@@ -189,13 +189,13 @@ class RepairWorkTest {
     private final class OneNode implements ChunkDirectory {
         @Override
         public ChunkTarget choose(ChunkId chunk, StorageClass storageClass) {
-            throw new IllegalStateException("nothing is written");
+            throw new IllegalStateException("unexpected write");
         }
 
         @Override
         public List<ChunkLocation> locate(StreamId stream, int firstChunk, int chunkCount) {
             if (!answers) {
-                throw new IllegalStateException("metadata does not answer");
+                throw new IllegalStateException("metadata is unavailable");
             }
             ChunkLocation location =
                     new ChunkLocation(

@@ -38,7 +38,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Nodes with chunks of COMPACT, which move what is ordered, or do not. */
+/**
+ * Runs the rebalancer against simulated nodes with COMPACT chunks, which execute or ignore its moves.
+ */
 class RebalancerTest {
     private static final StorageClass RULES = StorageClass.COMPACT;
     private static final int PARTITIONS = 3;
@@ -189,12 +191,16 @@ class RebalancerTest {
         return requireNonNull(chunks.get(chunk));
     }
 
-    /** Two shards of the chunk are on the node of the first. */
+    /**
+ * Puts shard 1 of the chunk on the node that holds shard 0.
+ */
     private void shareANode(ChunkId chunk) {
         places(chunk).put(1, requireNonNull(places(chunk).get(0)));
     }
 
-    /** Orders of the step before are done. */
+    /**
+ * Applies the moves and checks the placement rules.
+ */
     private void carryOut(List<ShardMoveOrdered> orders) {
         for (ShardMoveOrdered order : orders) {
             Map<Integer, NodeId> places = places(order.chunk());
@@ -237,14 +243,14 @@ class RebalancerTest {
             done = ordered.size();
             seconds++;
             assertThat((long) done * SHARD_BYTES)
-                    .as("three nodes take")
+                    .as("rate limit of the three new nodes")
                     .isLessThanOrEqualTo(
                             3 * LIMITS.bytesPerHour() / 3_600 * seconds
                                     + 3 * LIMITS.bytesPerHour() / 1_800
                                     + 3 * SHARD_BYTES);
         }
         assertThat(skew()).isLessThanOrEqualTo(LIMITS.skewEnd());
-        assertThat(quiet).as("it comes to rest").isEqualTo(10);
+        assertThat(quiet).as("rebalancing stops").isEqualTo(10);
         Set<ShardId> moved = new HashSet<>();
         assertThat(ordered).as("none moved twice").allMatch(order -> moved.add(order.shard()));
         assertThat(ordered).allMatch(order -> order.to().value().endsWith("-n4"));
@@ -269,7 +275,7 @@ class RebalancerTest {
                 .isLessThanOrEqualTo((long) (LIMITS.skewEnd() * CAPACITY_BYTES) + SHARD_BYTES);
         located = 0;
         second();
-        assertThat(located).as("only the walk around goes on").isLessThanOrEqualTo(200);
+        assertThat(located).as("only the rule scan continues").isLessThanOrEqualTo(200);
     }
 
     @Test
@@ -304,7 +310,7 @@ class RebalancerTest {
         ordered.clear();
         rebalancer.takeOver(before, nowMs);
         second();
-        assertThat(ordered).as("first it looks at what was ordered").isEmpty();
+        assertThat(ordered).as("inherited orders are checked first").isEmpty();
         for (int i = 0; i < 5; i++) {
             second();
         }
@@ -319,7 +325,7 @@ class RebalancerTest {
         ordered.clear();
         second();
         assertThat(ordered)
-                .as("what the other one ordered is given up in time as well")
+                .as("inherited orders also time out")
                 .extracting(ShardMoveOrdered::to)
                 .contains(before.getLast().from());
     }

@@ -6,7 +6,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/** The scenarios of {@code rebalance.txt}. */
+/**
+ * Runs the scenarios in {@code rebalance.txt}.
+ */
 class RebalanceScenarioTest {
     @TestFactory
     Stream<DynamicTest> scenarios() {

@@ -37,8 +37,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plays a scenario of one chunk and of how full the nodes are; {@code expect} asks the real
- * decider. Each move is held against the rules of placement, whatever the scenario expects.
+ * Runs a scenario about one chunk and node utilization. {@code expect} calls the real decider, and every move is also checked against the placement rules.
  */
 final class RebalanceStory {
     private static final ChunkId CHUNK = new ChunkId(new StreamId(new UUID(7, 9)), 0);
@@ -84,7 +83,7 @@ final class RebalanceStory {
             case "region" -> rules = rules.within(step.words());
             case "shards" -> place(step.words());
             case "add" -> step.words().forEach(this::add);
-            case "fill" -> // percent of its capacity
+            case "fill" -> // percent of the node's capacity
                     matching(step.word(0)).forEach(id -> fill(id, percent(step.word(1))));
             case "capacity" -> capacity(new NodeId(step.word(0)), Long.parseLong(step.word(1)));
             case "size" -> shardBytes = (int) (CAPACITY_BYTES / 100 * percent(step.word(0)));
@@ -97,19 +96,19 @@ final class RebalanceStory {
             case "store" -> hold(step, true);
             case "pause" -> paused = true;
             case "resume" -> paused = false;
-            case "spend" -> // what its budget gives in 72 seconds
+            case "spend" -> // uses up 72 seconds of the node's rate limit
                     spend(node(new NodeId(step.word(0))));
-            case "link" -> // the same, from one datacenter to another
+            case "link" -> // the same for the link between two datacenters
                     allowance.take(
                             outside(step.word(0)), outside(step.word(1)), BYTES_PER_HOUR / 50);
             case "at" -> allowance.advance(RepairScenario.timeMs(step.word(0)), Pace.FULL);
-            case "pace" -> // a percent of it in the time until then
+            case "pace" -> // advances time with the rate limit throttled to a percentage
                     allowance.advance(
                             RepairScenario.timeMs(step.word(2)),
                             new Pace(percent(step.word(0)) / 100.0, Map.of()));
             case "done" -> done();
             case "expect" -> expect(step);
-            default -> throw new IllegalArgumentException("no verb");
+            default -> throw new IllegalArgumentException("unknown verb");
         }
     }
 
@@ -117,7 +116,9 @@ final class RebalanceStory {
         allowance.take(node, outside(node.location().datacenter()), BYTES_PER_HOUR / 50);
     }
 
-    /** A node of a datacenter that is not in the map. */
+    /**
+ * Returns a node in the datacenter that is not in the cluster map.
+ */
     private static NodeInfo outside(String datacenter) {
         return new NodeInfo(
                 new NodeId("outside-" + datacenter),
@@ -214,7 +215,9 @@ final class RebalanceStory {
         }
     }
 
-    /** Around the datacenters: 1-1 2-1 3-1 4-1 1-2 and so on, as the class allows. */
+    /**
+ * Places shards round-robin across datacenters (1-1 2-1 3-1 4-1 1-2 ...), as the class allows.
+ */
     private void placed() {
         if (!shards.isEmpty()) {
             return;
@@ -223,7 +226,7 @@ final class RebalanceStory {
         Map<String, Integer> count = new HashMap<>();
         int limit = cluster().perDatacenterMax(rules);
         for (int number = 1; around.size() < rules.scheme().totalShards(); number++) {
-            assertThat(number).as("room for all shards").isLessThan(100);
+            assertThat(number).as("capacity for all shards").isLessThan(100);
             for (NodeId id : nodes.keySet()) {
                 String[] parts = id.value().split("-", 2);
                 if (Integer.parseInt(parts[1]) == number

@@ -14,7 +14,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Since when shards are missing; the rest is in the scenarios. */
+/**
+ * Tests the start of the grace period. The scenario files cover the rest of the fold.
+ */
 class RepairFoldTest {
     private static final ChunkId CHUNK = new ChunkId(new StreamId(new UUID(1, 2)), 0);
     private static final ChunkSurvey SURVEY =

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A story of one chunk, as a block of lines in a file:
+ * A test scenario for one chunk, written as a block of lines in a file:
  *
  * <pre>
  * scenario a name
@@ -26,7 +26,9 @@ import java.util.List;
  * a {@code #} is a comment.
  */
 record RepairScenario(String file, int line, String name, List<Step> steps) {
-    /** One line: a verb and what it is about. */
+    /**
+ * One line of a scenario: a verb and its arguments.
+ */
     record Step(int line, String verb, List<String> words) {
         String word(int index) {
             if (index >= words.size()) {
@@ -40,7 +42,7 @@ record RepairScenario(String file, int line, String name, List<Step> steps) {
         List<RepairScenario> scenarios = new ArrayList<>();
         try (InputStream in = RepairScenario.class.getResourceAsStream(file)) {
             if (in == null) {
-                throw new IllegalArgumentException("there is no " + file);
+                throw new IllegalArgumentException("scenario file not found: " + file);
             }
             BufferedReader lines =
                     new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
@@ -66,14 +68,16 @@ record RepairScenario(String file, int line, String name, List<Step> steps) {
         return scenarios;
     }
 
-    /** {@code 15m}, {@code 20s}: ms. */
+    /**
+ * Parses a duration such as {@code 15m} or {@code 20s} into milliseconds.
+ */
     static long timeMs(String word) {
         long number = Long.parseLong(word.substring(0, word.length() - 1));
         return switch (word.charAt(word.length() - 1)) {
             case 's' -> number * 1_000;
             case 'm' -> number * 60_000;
             case 'h' -> number * 3_600_000;
-            default -> throw new IllegalArgumentException("no time: " + word);
+            default -> throw new IllegalArgumentException("invalid duration: " + word);
         };
     }
 }

@@ -8,7 +8,9 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** The scenarios in the files beside this class. */
+/**
+ * Runs the repair scenarios in this package's resource files.
+ */
 class RepairScenarioTest {
     private static final List<String> FILES =
             List.of(

@@ -53,12 +53,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plays a scenario: what happens to nodes and shards becomes words on the chunk by the real census,
- * these a row by the real fold, and {@code expect} asks the real decider. Each command is held
- * against the rules of placement, whatever the scenario expects.
+ * Runs a repair scenario on production code. Node and shard changes become chunk events, the fold turns them into a row, and {@code expect} calls the decider. Every command is also checked against the placement rules.
  */
 final class RepairStory {
-    /** So small that scenarios can use it up. */
+    /**
+ * Small enough for scenarios to exhaust.
+ */
     private static final RepairBudget BUDGET =
             new RepairBudget(16, 4, 256L << 20, 64L << 20, 128L << 20);
 
@@ -109,9 +109,9 @@ final class RepairStory {
             case "add" -> step.words().forEach(this::add);
             case "lose" -> hold(step, ShardState.GONE); // lose 3 on 1-1: missing or corrupt there
             case "store" -> hold(step, ShardState.STORED);
-            case "move" -> move(step); // move 0 from 1-1 to 3-4: ordered there
+            case "move" -> move(step); // move 0 from 1-1 to 3-4: a move order
             case "retire" -> retire(step);
-            case "unseen" -> hold(step, ShardState.NOT_SEEN); // its push was refused
+            case "unseen" -> hold(step, ShardState.NOT_SEEN); // the shard's push was rejected
             case "at" -> nowMs = START_MS + RepairScenario.timeMs(step.word(0));
             case "done" -> done(step);
             case "failed" -> step.words().forEach(index -> outcome(index, "failed"));
@@ -119,13 +119,13 @@ final class RepairStory {
             case "cancelled" -> step.words().forEach(index -> outcome(index, "cancelled"));
             case "release" -> row = RepairFold.apply(row, new ChunkReleased(CHUNK), nowMs, nowMs);
             case "busy" -> busy(step); // busy 16, or busy 4 on 3-4: other chunks' repairs
-            case "link" -> link(step); // link 120 to 3-4: MiB that its datacenter gets from others
+            case "link" -> link(step); // link 120 to 3-4: MiB in flight to that node's datacenter
             case "pace" -> // pace 25, or pace 25 on 3-4: percent of the budget
                     pace = pace(Integer.parseInt(step.word(0)) / 100.0, step.words());
-            case "waiting" -> // a chunk of another task, for the budget
+            case "waiting" -> // another task's chunk is waiting for budget
                     new RepairShare(load).refused(Urgency.valueOf(step.word(0)));
             case "expect" -> expect(step);
-            default -> throw new IllegalArgumentException("no verb");
+            default -> throw new IllegalArgumentException("unknown verb");
         }
     }
 
@@ -198,7 +198,9 @@ final class RepairStory {
         word(before, before);
     }
 
-    /** A draining node that fails is to be emptied as before. */
+    /**
+ * Returns the admin state for a health. A draining node that fails keeps draining.
+ */
     private static @Nullable NodeOrder order(NodeInfo node, NodeHealth health) {
         return switch (health) {
             case DRAINING -> new NodeOrder(OrderKind.DRAIN, 1, START_MS, 0);
@@ -207,7 +209,9 @@ final class RepairStory {
         };
     }
 
-    /** {@code 2-*} is all of a datacenter. */
+    /**
+ * Returns the nodes that match a pattern. {@code 2-*} matches all of datacenter 2.
+ */
     private List<NodeId> matching(String name) {
         List<NodeId> found = nodes.keySet().stream().filter(id -> isNamed(id, name)).toList();
         assertThat(found).as(name).isNotEmpty();
@@ -237,7 +241,7 @@ final class RepairStory {
             Map<String, Integer> used = new HashMap<>();
             int limit = cluster().perDatacenterMax(rules);
             for (int number = 1; around.size() < rules.scheme().totalShards(); number++) {
-                assertThat(number).as("room for all shards").isLessThan(100);
+                assertThat(number).as("capacity for all shards").isLessThan(100);
                 for (NodeId id : nodes.keySet()) {
                     String[] parts = id.value().split("-", 2);
                     if (Integer.parseInt(parts[1]) == number
@@ -274,7 +278,9 @@ final class RepairStory {
         word(chunk, chunk);
     }
 
-    /** Verb, shard index, {@code on}, node. */
+    /**
+ * Handles a step of the form {@code <verb> <shard index> on <node>}.
+ */
     private void hold(Step step, ShardState state) {
         ChunkRow before = placed();
         int index = Integer.parseInt(step.word(0));
@@ -298,7 +304,7 @@ final class RepairStory {
         ShardId shard = new ShardId(CHUNK, Integer.parseInt(step.word(0)));
         ChunkRow after =
                 ChunkFold.apply(before, new ShardRetired(shard, new NodeId(step.word(2)), nowMs));
-        assertThat(after).as("it counts").isNotEqualTo(before);
+        assertThat(after).as("the retired copy was valid").isNotEqualTo(before);
         word(before, after);
     }
 
@@ -329,10 +335,12 @@ final class RepairStory {
     }
 
     private RepairScheduled underWay() {
-        return requireNonNull(requireNonNull(row, "no row").underWay(), "nothing is under way");
+        return requireNonNull(requireNonNull(row, "no row").underWay(), "no command is in flight");
     }
 
-    /** The targets acknowledge, and the agent says so; without words: all of the command. */
+    /**
+ * Completes and acknowledges the listed shards, or all shards of the command if none are listed.
+ */
     private void done(Step step) {
         for (ShardTarget target : underWay().targets()) {
             String index = String.valueOf(target.index());
@@ -438,7 +446,9 @@ final class RepairStory {
         }
     }
 
-    /** {@code rebuild 0@1-1 3@4-*}, in any order, and at the end perhaps {@code attempt 2}. */
+    /**
+ * Checks {@code rebuild 0@1-1 3@4-*}, with targets in any order and an optional {@code attempt 2}.
+ */
     private static void isAsExpected(RepairScheduled command, Step step) {
         List<String> words = new ArrayList<>(step.words().subList(1, step.words().size()));
         int at = words.indexOf("attempt");
@@ -458,9 +468,8 @@ final class RepairStory {
     }
 
     /**
-     * The loss of a node takes one shard at most, that of a datacenter no more than the class
-     * allows; and targets take shards.
-     */
+ * Asserts that targets are writable, that losing a node loses at most one shard, and that losing a datacenter loses no more than the class allows.
+ */
     private void keepsTheRules(RepairScheduled command) {
         Map<Integer, Set<NodeId>> copies = copies();
         int limit = cluster().perDatacenterMax(rules);
@@ -483,7 +492,9 @@ final class RepairStory {
         assertThat(command.leaseEndMs()).isEqualTo(nowMs + LIMITS.leaseMs());
     }
 
-    /** Nodes that have each shard that is left. */
+    /**
+ * Returns the nodes that hold each available shard.
+ */
     private Map<Integer, Set<NodeId>> copies() {
         Set<NodeId> down = down();
         return chunk.holders().stream()

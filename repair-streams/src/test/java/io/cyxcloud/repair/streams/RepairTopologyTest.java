@@ -54,7 +54,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The wiring; what is decided is in the scenarios. */
+/**
+ * Tests the topology's wiring. The scenario files cover the decisions.
+ */
 class RepairTopologyTest {
     private static final AvroCodec<ChunkEvent> WORD = AvroCodec.ofEvents(ChunkEvent.class);
     private static final AvroCodec<RepairEvent> OUTCOME = AvroCodec.ofEvents(RepairEvent.class);
@@ -85,7 +87,9 @@ class RepairTopologyTest {
         return driver.createOutputTopic(Topics.REPAIR_COMMANDS.name(), bytes, bytes);
     }
 
-    /** A task of its own, with the load of all. */
+    /**
+ * Returns a driver for a separate task that shares the repair load.
+ */
     private TopologyTestDriver driver(String applicationId) {
         Properties properties = new Properties();
         properties.put("application.id", applicationId);
@@ -123,7 +127,9 @@ class RepairTopologyTest {
         return new ChunkId(STREAM, index);
     }
 
-    /** Of RS(4,2), its shards on the first six nodes; some are gone. */
+    /**
+ * Returns an event for an RS(4,2) chunk on the first six nodes, with the given shards lost.
+ */
     private static ChunkDegraded degraded(int chunk, Integer... gone) {
         List<ShardHolder> holders = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
@@ -139,7 +145,9 @@ class RepairTopologyTest {
                 new ChunkSurvey("COMPACT", RedundancyScheme.RS_4_2, 100, holders));
     }
 
-    /** Of RS(10,4), one of its shards on a node that failed; some nodes are not known. */
+    /**
+ * Returns an event for an RS(10,4) chunk with one shard on a failed node and some on unknown nodes.
+ */
     private static ChunkDegraded patient(int chunk) {
         List<ShardHolder> holders = new ArrayList<>();
         for (int i = 0; i < 14; i++) {
@@ -214,7 +222,7 @@ class RepairTopologyTest {
         say(degraded(0, 1));
         assertThat(sentAfter(500)).hasSize(1);
         driver.close();
-        assertThat(load.count()).as("it went elsewhere").isZero();
+        assertThat(load.count()).as("the task migrated").isZero();
         open();
     }
 
@@ -239,7 +247,7 @@ class RepairTopologyTest {
         task.close();
         assertThat(load.count()).isZero();
         task.init(context);
-        assertThat(load.count()).as("what is under way there").isEqualTo(1);
+        assertThat(load.count()).as("the restored in-flight repair").isEqualTo(1);
         task.close();
 
         long yearAheadMs = NOW_MS + Duration.ofDays(365).toMillis();
@@ -284,7 +292,7 @@ class RepairTopologyTest {
                             new ByteArraySerializer(),
                             new ByteArraySerializer())
                     .pipeInput(RecordKeys.ofStream(STREAM), WORD.encode(degraded(9, 1, 2)));
-            other.advanceWallClockTime(Duration.ofMillis(500)); // it is refused
+            other.advanceWallClockTime(Duration.ofMillis(500)); // blocked by the budget
             say(new ChunkComplete(chunk(0)));
             say(new ChunkComplete(chunk(1)));
             say(degraded(4, 1));
@@ -293,7 +301,7 @@ class RepairTopologyTest {
             assertThat(commands(other).getQueueSize()).isEqualTo(1);
             assertThat(load.count()).isEqualTo(2);
             say(new ChunkComplete(chunk(2)));
-            assertThat(sentAfter(500)).as("nothing waits there any more").hasSize(1);
+            assertThat(sentAfter(500)).as("the other task is no longer waiting").hasSize(1);
         }
     }
 
@@ -304,7 +312,7 @@ class RepairTopologyTest {
         }
         assertThat(sentAfter(500)).as("all of the budget").hasSize(3);
         for (int chunk = 0; chunk < 3; chunk++) {
-            say(degraded(chunk, 1, 2, 3)); // lost: they are due for nothing any more
+            say(degraded(chunk, 1, 2, 3)); // the chunks are lost, so they are no longer due
         }
         say(degraded(3, 1, 2));
         assertThat(sentAfter(250_000)).isEmpty();

@@ -14,14 +14,17 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 
 /**
- * Appends a record of each request to {@code cyx.access-log}, by a thread of its own: no request
- * waits for it. What the log does not take in time is lost, and counted. Thread-safe.
+ * Appends a record of each request to {@code cyx.access-log} on a background thread, so requests never wait for it. Records that cannot be appended in time are dropped and counted. Thread-safe.
  */
 public final class AccessLog implements RequestListener, AutoCloseable {
-    /** Half a KiB each: some seconds of a busy gateway. */
+    /**
+ * At about 512 bytes per record, this holds a few seconds of a busy gateway's requests.
+ */
     static final int WAITING_MAX = 16_384;
 
-    /** Of the log's client: records go in company, and a log that is away costs 8 MiB. */
+    /**
+ * Producer limits. Records are batched, and at most 8 MiB is buffered while Kafka is unavailable.
+ */
     public static final EventLog.Limits LIMITS =
             new EventLog.Limits(200, 8L << 20, Duration.ofSeconds(5), Duration.ofMinutes(2));
 
@@ -34,17 +37,18 @@ public final class AccessLog implements RequestListener, AutoCloseable {
     private final Thread writer;
     private volatile boolean closed;
 
-    /** Begins; the log stays open. */
+    /**
+ * Starts an access log. Does not take ownership of the event log.
+ */
     public static AccessLog of(EventLog log) {
         return new AccessLog(request ->
                 log.append(Topics.ACCESS_LOG, RecordKeys.ofText(request.bucket()), request));
     }
 
     /**
-     * Begins.
-     *
-     * @param append may block; fails when the record is lost
-     */
+ * Starts the writer thread.
+ * @param append may block; its future fails if the record is lost
+ */
     AccessLog(Function<AccessRecord, CompletableFuture<?>> append) {
         this.append = append;
         this.writer = Thread.ofPlatform().daemon().name("access-log").start(this::run);
@@ -62,19 +66,23 @@ public final class AccessLog implements RequestListener, AutoCloseable {
         lost.increment();
     }
 
-    /** Records that the log has not got and never will. */
+    /**
+ * Returns the number of records that were permanently lost.
+ */
     public long lostCount() {
         return lost.sum();
     }
 
-    /** Appends what is waiting, for a few seconds at most. */
+    /**
+ * Appends the queued records, waiting a few seconds at most.
+ */
     @Override
     public void close() {
         closed = true;
         try {
             if (!writer.join(CLOSE_MAX)) {
                 writer.interrupt();
-                var _ = writer.join(CLOSE_MAX); // it counts what is lost
+                var _ = writer.join(CLOSE_MAX); // lets the writer count the lost records
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

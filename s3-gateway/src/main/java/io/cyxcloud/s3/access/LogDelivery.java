@@ -29,9 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes log objects of {@code cyx.access-log} for buckets that want them: every few minutes one for
- * each, then the position is committed. Gateways share the work. What a target bucket does not take
- * is lost, as at S3; what waits for metadata or nodes is written later, some lines perhaps twice.
+ * Writes server access log objects from {@code cyx.access-log} for buckets that have logging enabled. Every few minutes it writes one object per bucket and then commits its offsets. Gateways share the work through a consumer group.
+ * 
+ * <p>As in S3, logs that the target bucket rejects are lost. If metadata or nodes are unavailable, delivery is retried and may duplicate some lines.
  */
 public final class LogDelivery implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LogDelivery.class);
@@ -41,23 +41,27 @@ public final class LogDelivery implements AutoCloseable {
     private static final Duration POLL_MAX = Duration.ofMillis(500);
     private static final Duration STOP_MAX = Duration.ofSeconds(10);
 
-    /** What becomes one object; the day is that of its lines, where the log wants days apart. */
+    /**
+ * Identifies one log object. {@code day} is set if the bucket's logs are partitioned by day.
+ */
     private record Piece(BucketLog log, @Nullable LocalDate day) {}
 
     private final KafkaAccess kafka;
     private final LogObjects objects;
     private final Duration every;
     private final RecordDecoder<AccessRecord> decoder = RecordDecoder.lenient(Topics.ACCESS_LOG);
-    private final FaultPauses pauses = new FaultPauses("the delivery of buckets' logs");
+    private final FaultPauses pauses = new FaultPauses("bucket log delivery");
     private final Thread thread;
     private volatile boolean closing;
 
-    // of the thread
+    // Accessed only by the delivery thread.
     private final Map<String, Optional<BucketLog>> buckets = new HashMap<>();
     private final Map<Piece, ByteArrayOutputStream> lines = new HashMap<>();
     private long linesBytes;
 
-    /** Starts. */
+    /**
+ * Starts the delivery thread.
+ */
     public LogDelivery(KafkaAccess kafka, LogObjects objects, Duration every) {
         this.kafka = kafka;
         this.objects = objects;
@@ -71,7 +75,7 @@ public final class LogDelivery implements AutoCloseable {
         pauses.close();
         try {
             if (!thread.join(STOP_MAX)) {
-                LOG.warn("the delivery of buckets' logs does not stop in time");
+                LOG.warn("bucket log delivery did not stop within the shutdown timeout");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -96,7 +100,7 @@ public final class LogDelivery implements AutoCloseable {
         long sinceNs = System.nanoTime();
         while (!closing) {
             ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL_MAX);
-            buckets.clear(); // what was answered before a request holds for its record
+            buckets.clear(); // a logging change acknowledged before a request must apply to that request's record
             for (ConsumerRecord<byte[], byte[]> record : records) {
                 decoder.read(record).ifPresent(this::add);
             }
@@ -113,7 +117,7 @@ public final class LogDelivery implements AutoCloseable {
             return;
         }
         if (buckets.size() >= BUCKETS_MAX) {
-            buckets.clear(); // names that clients made up
+            buckets.clear(); // bounds the cache, since clients can send arbitrary bucket names
         }
         buckets.computeIfAbsent(request.bucket(), name -> Optional.ofNullable(objects.find(name)))
                 .ifPresent(log -> {
@@ -132,20 +136,24 @@ public final class LogDelivery implements AutoCloseable {
             try {
                 objects.write(log, piece.getKey().day(), piece.getValue().toByteArray());
             } catch (S3Exception e) {
-                LOG.warn("{} does not take its log: {}", log.target().bucket(), e.getMessage());
+                LOG.warn("target bucket {} rejected an access log object: {}", log.target().bucket(), e.getMessage());
             }
         }
         forget();
     }
 
-    /** Also who wants a log: it is asked for again. */
+    /**
+ * Discards the buffered lines and the cached logging settings.
+ */
     private void forget() {
         buckets.clear();
         lines.clear();
         linesBytes = 0;
     }
 
-    /** What is not written yet, another gateway reads again. */
+    /**
+ * Discards unwritten lines when partitions are revoked, because the next owner reads them again.
+ */
     private final class Handover implements ConsumerRebalanceListener {
         @Override
         public void onPartitionsRevoked(Collection<TopicPartition> partitions) {

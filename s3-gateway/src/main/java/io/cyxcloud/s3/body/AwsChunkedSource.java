@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 
-/** A body without its aws-chunked framing. One thread at a time. */
+/**
+ * Strips the aws-chunked framing from a body. Not thread-safe.
+ */
 final class AwsChunkedSource implements BodySource {
     private static final int WIRE_BUFFER_BYTES = 64 << 10;
 

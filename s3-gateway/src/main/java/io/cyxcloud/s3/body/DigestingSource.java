@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Hashes the bytes of a copy as they pass. One thread at a time. */
+/**
+ * Hashes the bytes of a copy as they are read. Not thread-safe.
+ */
 public final class DigestingSource implements BodySource {
     private final BodySource source;
     private final Md5 md5 = Md5Group.SHARED.open();
@@ -36,7 +38,9 @@ public final class DigestingSource implements BodySource {
         return count;
     }
 
-    /** Of all that was read; once. */
+    /**
+ * Returns the digests of all bytes read. May be called only once.
+ */
     public Upload.Digests digests() {
         return new Upload.Digests(
                 Hashes.hex(md5.digest()),

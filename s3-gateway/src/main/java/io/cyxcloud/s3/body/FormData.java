@@ -13,11 +13,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads multipart/form-data (RFC 7578) part by part as it comes; no part is held here. One thread
- * at a time.
+ * A streaming reader of multipart/form-data (RFC 7578). It never buffers a whole part. Not thread-safe.
  */
 public final class FormData {
-    /** The parameters of a part. */
+    /**
+ * The Content-Disposition parameters of a part.
+ */
     public record Part(String name, @Nullable String filename) {}
 
     private static final int BUFFER_BYTES = 64 * 1024;
@@ -38,7 +39,9 @@ public final class FormData {
     private int start;
     private int end;
 
-    /** Of the part's bytes, those before this are known; its end when {@link #delimited}. */
+    /**
+ * Bytes before this index belong to the current part. It is the part's end if {@link #delimited}.
+ */
     private int known;
 
     private boolean delimited;
@@ -47,23 +50,24 @@ public final class FormData {
     private FormData(BodySource wire, String boundary) {
         this.wire = wire;
         this.delimiter = ("\r\n--" + boundary).getBytes(StandardCharsets.ISO_8859_1);
-        // the first delimiter has no line before it
+        // The first delimiter is not preceded by a line break, so supply one.
         buffer[0] = '\r';
         buffer[1] = '\n';
         end = 2;
     }
 
-    /** Whether a Content-Type is that of a form. */
+    /**
+ * Returns whether the Content-Type is multipart/form-data.
+ */
     public static boolean isForm(@Nullable String contentType) {
         return contentType != null
                 && contentType.toLowerCase(Locale.ROOT).startsWith("multipart/form-data");
     }
 
     /**
-     * Begins to read, before the first part.
-     *
-     * @throws S3Exception MalformedPOSTRequest
-     */
+ * Returns a reader positioned before the first part.
+ * @throws S3Exception MalformedPOSTRequest
+ */
     public static FormData of(BodySource wire, String contentType) {
         Matcher matcher = BOUNDARY.matcher(contentType);
         if (!matcher.matches()) {
@@ -77,15 +81,14 @@ public final class FormData {
     }
 
     /**
-     * Goes to the next part, past what is left of this one.
-     *
-     * @return null at the end of the form
-     * @throws S3Exception MalformedPOSTRequest, IncompleteBody
-     */
+ * Skips the rest of the current part and advances to the next.
+ * @return null at the end of the form
+ * @throws S3Exception MalformedPOSTRequest, IncompleteBody
+ */
     public @Nullable Part next() throws IOException {
         ByteBuffer waste = ByteBuffer.allocate(BUFFER_BYTES);
         while (read(waste.clear()) >= 0) {
-            // to the delimiter
+            // skip to the delimiter
         }
         start += delimiter.length;
         delimited = false;
@@ -104,11 +107,10 @@ public final class FormData {
     }
 
     /**
-     * Puts bytes of the part into {@code into}, which has room.
-     *
-     * @return bytes put, or -1 at its end
-     * @throws S3Exception IncompleteBody
-     */
+ * Reads bytes of the current part into {@code into}, which must have space remaining.
+ * @return the number of bytes read, or -1 at the end of the part
+ * @throws S3Exception IncompleteBody
+ */
     public int read(ByteBuffer into) throws IOException {
         while (known == start && !delimited) {
             look();
@@ -123,10 +125,9 @@ public final class FormData {
     }
 
     /**
-     * All of the part.
-     *
-     * @return null when it has more bytes
-     */
+ * Reads the rest of the part as UTF-8.
+ * @return null if it is longer than {@code bytesMax}
+ */
     public @Nullable String text(int bytesMax) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteBuffer piece = ByteBuffer.allocate(1024);
@@ -139,7 +140,9 @@ public final class FormData {
         return out.toString(StandardCharsets.UTF_8);
     }
 
-    /** Gets more bytes and says which of them are the part's. */
+    /**
+ * Reads more input and determines how much of it belongs to the current part.
+ */
     private void look() throws IOException {
         require(delimiter.length);
         int last = end - delimiter.length;
@@ -198,7 +201,9 @@ public final class FormData {
         return new Part(name, filename);
     }
 
-    /** Reads a parameter's value, and says where it ends. */
+    /**
+ * Reads a parameter's value and returns the index after it.
+ */
     private static int value(String line, int start, boolean quoted, StringBuilder into) {
         for (int i = start; i < line.length(); i++) {
             char c = line.charAt(i);
@@ -217,7 +222,9 @@ public final class FormData {
         return line.length();
     }
 
-    /** What browsers escape in names. */
+    /**
+ * Reverses the escaping that browsers apply to names.
+ */
     private static String unescaped(StringBuilder value) {
         return value.toString()
                 .strip()
@@ -226,7 +233,9 @@ public final class FormData {
                 .replace("%0A", "\n");
     }
 
-    /** A line without its end. */
+    /**
+ * Reads a line and returns it without the CRLF.
+ */
     private String line() throws IOException {
         for (int i = 0; i <= PART_HEAD_BYTES_MAX; i++) {
             require(i + 2);
@@ -239,7 +248,9 @@ public final class FormData {
         throw malformed();
     }
 
-    /** Waits until so many bytes are here. */
+    /**
+ * Blocks until at least {@code count} bytes are buffered.
+ */
     private void require(int count) throws IOException {
         while (end - start < count) {
             if (wireEnded) {

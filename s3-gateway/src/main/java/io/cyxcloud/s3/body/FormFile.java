@@ -6,8 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * The file of a form as the body of an upload: how long it is shows where it ends. What follows it
- * in the form counts for nothing. One thread at a time.
+ * Exposes the file part of a form as an upload body. Its length is known only at its end, and anything after it in the form is ignored. Not thread-safe.
  */
 public final class FormFile implements RequestBody {
     private static final int EPILOGUE_BYTES_MAX = 64 * 1024;
@@ -35,10 +34,9 @@ public final class FormFile implements RequestBody {
     }
 
     /**
-     * As {@link RequestBody#read}.
-     *
-     * @throws io.cyxcloud.s3.core.S3Exception EntityTooLarge, EntityTooSmall, IncompleteBody
-     */
+ * Reads as {@link RequestBody#read} does, and enforces the allowed size range.
+ * @throws io.cyxcloud.s3.core.S3Exception EntityTooLarge, EntityTooSmall, IncompleteBody
+ */
     @Override
     public int read(ByteBuffer into) throws IOException {
         if (ended) {
@@ -70,7 +68,9 @@ public final class FormFile implements RequestBody {
         wire.whenPaused(paused);
     }
 
-    /** So that the connection can be used again; a longer one ends it. */
+    /**
+ * Drains the rest of the form so that the connection can be reused. A longer epilogue closes it.
+ */
     private void passEpilogue() throws IOException {
         ByteBuffer waste = ByteBuffer.allocate(4096);
         for (int passed = 0; passed < EPILOGUE_BYTES_MAX; passed += waste.position()) {

@@ -13,8 +13,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins a read to a write, for copies: one thread writes into it, another reads from it, and
- * neither gets more than {@link #BUFFERS_MAX} buffers ahead.
+ * Connects a read to a write for server-side copies. One thread writes and another reads, and the writer is never more than {@link #BUFFERS_MAX} buffers ahead.
  */
 public final class Pipe implements BodySink, BodySource {
     public static final int BUFFERS_MAX = 4;
@@ -34,7 +33,7 @@ public final class Pipe implements BodySink, BodySource {
                 changed.await();
             }
             if (closed) {
-                throw new IOException("the copy was given up");
+                throw new IOException("the copy was cancelled");
             }
             buffers.add(bytes.retain());
             changed.signalAll();
@@ -46,7 +45,9 @@ public final class Pipe implements BodySink, BodySource {
         }
     }
 
-    /** The writer is done, with what went wrong if something did. */
+    /**
+ * Signals that the writer has finished. A non-null cause is rethrown to the reader.
+ */
     public void end(@Nullable Throwable cause) {
         lock.lock();
         try {
@@ -106,7 +107,9 @@ public final class Pipe implements BodySink, BodySource {
         return new InterruptedIOException("the copy was interrupted");
     }
 
-    /** Lets go of what nobody will read; a writer that goes on is refused. */
+    /**
+ * Releases the unread buffers and makes further writes fail.
+ */
     public void cancel() {
         lock.lock();
         try {

@@ -2,15 +2,23 @@ package io.cyxcloud.s3.body;
 
 import io.cyxcloud.ingest.BodySource;
 
-/** The body of a request as it is on the wire. Read by the thread that handles the request. */
+/**
+ * The raw body of a request. It is read by the thread that handles the request.
+ */
 public interface RequestBody extends BodySource {
-    /** The length when the client did not say. */
+    /**
+ * The length of a body without Content-Length.
+ */
     long UNKNOWN_LENGTH = -1;
 
-    /** Content-Length, or {@link #UNKNOWN_LENGTH}. */
+    /**
+ * Returns Content-Length, or {@link #UNKNOWN_LENGTH}.
+ */
     long lengthBytes();
 
-    /** Whether a body cut off cannot be taken for a whole one though its length is unknown. */
+    /**
+ * Returns whether truncation is detectable even though the length is unknown.
+ */
     default boolean showsItsEnd() {
         return false;
     }

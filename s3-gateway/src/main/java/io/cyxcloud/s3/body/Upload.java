@@ -23,20 +23,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of an upload: framing off, hashed as they pass, and checked at the end against all that
- * the client said of them. Nothing read from it may be committed before {@link #finish}. One thread
- * at a time.
+ * The payload of an upload. It strips the framing, hashes bytes as they are read, and finally verifies them against the length and digests that the client declared. Nothing read from it may be committed before {@link #finish} returns. Not thread-safe.
  */
 public final class Upload implements BodySource {
-    /** S3's limit of a single PUT and of a part. */
+    /**
+ * S3's size limit for a single PUT or part.
+ */
     public static final long LENGTH_BYTES_MAX = 5L << 30;
 
     /**
-     * What came, once it is known to be what was sent.
-     *
-     * @param md5 in hex
-     * @param checksums in Base64 by algorithm
-     */
+ * The digests of a verified body.
+ * @param md5 in hex
+ * @param checksums in Base64, by algorithm
+ */
     public record Digests(String md5, Map<String, String> checksums) {}
 
     private final BodySource plain;
@@ -65,20 +64,17 @@ public final class Upload implements BodySource {
     }
 
     /**
-     * The upload of a request.
-     *
-     * @throws io.cyxcloud.s3.core.S3Exception MissingContentLength, EntityTooLarge,
-     *     InvalidArgument, and what {@link BodyChecks} refuses
-     */
+ * Returns the upload of a request.
+ * @throws io.cyxcloud.s3.core.S3Exception MissingContentLength, EntityTooLarge, InvalidArgument, or an error from {@link BodyChecks}
+ */
     public static Upload of(RequestBody wire, Headers headers, Authentication signature) {
         return of(wire, headers, signature, BodyChecks.of(headers, signature.payload()));
     }
 
     /**
-     * The same of a request whose S3 checksum is not that of its body.
-     *
-     * @throws io.cyxcloud.s3.core.S3Exception as {@link #of}
-     */
+ * Returns the upload of a request whose S3 checksum header does not describe its body.
+ * @throws io.cyxcloud.s3.core.S3Exception as for {@link #of}
+ */
     public static Upload withoutChecksum(
             RequestBody wire, Headers headers, Authentication signature) {
         BodyChecks checks = BodyChecks.withoutChecksum(headers, signature.payload());
@@ -141,7 +137,7 @@ public final class Upload implements BodySource {
                 return length;
             }
         } catch (NumberFormatException e) {
-            // answered below
+            // rejected below
         }
         throw S3Error.INVALID_ARGUMENT
                 .failure("x-amz-decoded-content-length must be a number of bytes")
@@ -149,17 +145,23 @@ public final class Upload implements BodySource {
                 .with("ArgumentValue", text);
     }
 
-    /** Bytes without framing; unknown until the end of a body that shows it itself. */
+    /**
+ * Returns the payload length without framing. For a self-delimiting body it is unknown until the end.
+ */
     public long lengthBytes() {
         return lengthBytes;
     }
 
-    /** Whether the client sent something to check the bytes by, beside the signature. */
+    /**
+ * Returns whether the client sent Content-MD5 or an S3 checksum.
+ */
     public boolean isChecked() {
         return checks.md5() != null || checks.algorithm() != null;
     }
 
-    /** Computes this checksum where the client sends none; before the first read. */
+    /**
+ * Computes this checksum if the client sent none. Must be called before the first read.
+ */
     public void compute(ChecksumAlgorithm wanted) {
         if (algorithm == null) {
             algorithm = wanted;
@@ -167,7 +169,9 @@ public final class Upload implements BodySource {
         }
     }
 
-    /** The checksum that is computed, if one is. */
+    /**
+ * Returns the algorithm of the checksum being computed, or null.
+ */
     public @Nullable ChecksumAlgorithm algorithm() {
         return algorithm;
     }
@@ -201,7 +205,9 @@ public final class Upload implements BodySource {
         plain.whenPaused(paused);
     }
 
-    /** All of it, which must be at most {@code bytesMax}. */
+    /**
+ * Reads the whole payload. Fails with EntityTooLarge if it exceeds {@code bytesMax}.
+ */
     public byte[] readAll(int bytesMax) throws IOException {
         if (lengthBytes > bytesMax) {
             throw S3Error.ENTITY_TOO_LARGE.failure();
@@ -209,7 +215,7 @@ public final class Upload implements BodySource {
         boolean known = lengthBytes != RequestBody.UNKNOWN_LENGTH;
         ByteBuffer all = ByteBuffer.allocate(known ? (int) lengthBytes : bytesMax + 1);
         while (all.hasRemaining() && read(all) >= 0) {
-            // until it is full or at its end
+            // read until the buffer is full or the body ends
         }
         if (all.position() > bytesMax) {
             throw S3Error.ENTITY_TOO_LARGE.failure();
@@ -226,7 +232,7 @@ public final class Upload implements BodySource {
     public Digests finish() throws IOException {
         ByteBuffer none = ByteBuffer.allocate(1);
         while (!ended) {
-            read(none.clear()); // a byte too many is refused there
+            read(none.clear()); // read() rejects any extra byte
         }
         if (lengthBytes == RequestBody.UNKNOWN_LENGTH) {
             lengthBytes = seen;

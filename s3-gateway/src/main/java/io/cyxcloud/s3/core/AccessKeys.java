@@ -19,12 +19,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Access keys, owners' names and policies, folded from the identity events in their order. At most
- * {@link IdentityLimits#KEYS_MAX} keys, which the decider sees to. One thread applies, any thread
- * looks up.
+ * Access keys, owner names and policies, folded from the identity events in log order. The decider limits the number of keys to {@link IdentityLimits#KEYS_MAX}. One thread applies events, and any thread may look up.
  */
 public final class AccessKeys {
-    /** A key that there is; its secret as the log has it. */
+    /**
+ * An existing access key. Its secret is encrypted, as in the log.
+ */
     public record Known(
             String accessKey,
             SealedSecret secret,
@@ -37,7 +37,10 @@ public final class AccessKeys {
     private final Map<String, Quota> quotas = new ConcurrentHashMap<>();
     private final WrittenPolicies entities = new WrittenPolicies();
 
-    /** Folds an event; throws {@link IllegalStateException} when it cannot follow those before. */
+    /**
+ * Applies an event.
+ * @throws IllegalStateException if the event is inconsistent with the earlier ones
+ */
     public void apply(IdentityEvent event) {
         switch (event) {
             case IdentityEvent.OfEntity about -> entities.apply(about);
@@ -69,42 +72,52 @@ public final class AccessKeys {
         }
     }
 
-    /** The key, if requests may be signed with it. */
+    /**
+ * Returns the key if it exists and is active.
+ */
     public Optional<Known> active(String accessKey) {
         return Optional.ofNullable(keys.get(accessKey))
                 .filter(key -> key.status() == AccessKeyStatus.ACTIVE);
     }
 
-    /** What the policies of a user and of its groups say. */
+    /**
+ * Returns the policies of the key's user and of that user's groups.
+ */
     public IdentityPolicies policies(Known key) {
         return entities.ofUser(key.userName(), key.ownerId());
     }
 
-    /** What the policies of a role say; empty where there is none of this name and id. */
+    /**
+ * Returns the policies of a role, or empty if no role has this name and id.
+ */
     public Optional<IdentityPolicies> role(String name, String id) {
         return entities.ofRole(name, id);
     }
 
-    /** The name of a user by its owner id; null when there is none. */
+    /**
+ * Returns the display name of an owner, or null if there is no such user.
+ */
     public @Nullable String displayName(String ownerId) {
         return displayNames.get(ownerId);
     }
 
-    /** What all buckets of an owner may hold together. */
+    /**
+ * Returns the quota that applies to all buckets of an owner together.
+ */
     public Quota quota(String ownerId) {
         return quotas.getOrDefault(ownerId, Quota.NONE);
     }
 
     private static Known with(@Nullable Known key, AccessKeyStatus status) {
         if (key == null) {
-            throw new IllegalStateException("no access key");
+            throw new IllegalStateException("unknown access key");
         }
         return new Known(key.accessKey(), key.secret(), key.ownerId(), key.userName(), status);
     }
 
     private static void require(boolean holds, IdentityEvent event) {
         if (!holds) {
-            throw new IllegalStateException("cannot follow what was before: " + event);
+            throw new IllegalStateException("identity event is inconsistent with the current state: " + event);
         }
     }
 }

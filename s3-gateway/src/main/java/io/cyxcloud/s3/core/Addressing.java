@@ -6,13 +6,14 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which bucket and key a request is about: in the path, or the bucket in the host name.
- *
- * @param baseDomains names of this endpoint: {@code bucket.<base>} is the virtual-host style
- * @param websiteDomains names under which buckets are websites: {@code bucket.<name>}
+ * Resolves the bucket and key of a path-style or virtual-hosted-style request.
+ * @param baseDomains this endpoint's domains; {@code bucket.<base>} is the virtual-hosted style
+ * @param websiteDomains domains under which buckets are served as websites: {@code bucket.<name>}
  */
 public record Addressing(List<String> baseDomains, List<String> websiteDomains) {
-    /** A bucket and a key; no bucket is the service, no key is the bucket. */
+    /**
+ * The target of a request. A null bucket means the service, and a null key means the bucket.
+ */
     public record Resource(@Nullable String bucket, @Nullable String key) {}
 
     public Addressing {
@@ -27,16 +28,17 @@ public record Addressing(List<String> baseDomains, List<String> websiteDomains) 
                 .toList();
     }
 
-    /** The bucket whose website a host is; null when it is none. */
+    /**
+ * Returns the bucket whose website this host serves, or null if it is not a website host.
+ */
     public @Nullable String website(@Nullable String host) {
         return bucket(host, websiteDomains);
     }
 
     /**
-     * Resolves a request.
-     *
-     * @param path decoded
-     */
+ * Returns the resource that a request addresses.
+ * @param path the decoded path
+ */
     public Resource resolve(@Nullable String host, String path) {
         String rest = path.startsWith("/") ? path.substring(1) : path;
         String bucket = bucket(host, baseDomains);

@@ -9,7 +9,9 @@ import java.time.format.ResolverStyle;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** SigV4's {@code yyyyMMdd'T'HHmmss'Z'}. */
+/**
+ * Parses and formats SigV4 timestamps: {@code yyyyMMdd'T'HHmmss'Z'}.
+ */
 public final class AmzDate {
     private static final DateTimeFormatter FORMAT =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT)
@@ -17,7 +19,9 @@ public final class AmzDate {
 
     private AmzDate() {}
 
-    /** Unix ms, or null when it is not such a date. */
+    /**
+ * Returns the time in Unix ms, or null if the text is malformed.
+ */
     public static @Nullable Long parse(String text) {
         try {
             return LocalDateTime.parse(text, FORMAT).toInstant(ZoneOffset.UTC).toEpochMilli();

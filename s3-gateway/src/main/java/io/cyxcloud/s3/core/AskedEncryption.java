@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/** What the headers of a request say of how a new object is to be encrypted. */
+/**
+ * The server-side encryption that a request's headers specify for a new object.
+ */
 public sealed interface AskedEncryption {
     String METHOD = "x-amz-server-side-encryption";
     String KEY_ID = METHOD + "-aws-kms-key-id";
@@ -15,30 +17,33 @@ public sealed interface AskedEncryption {
 
     JsonMapper JSON = JsonMapper.builder().build();
 
-    /** Nothing: as the bucket has it. */
+    /**
+ * No encryption is specified, so the bucket's default applies.
+ */
     record Unsaid(boolean bucketKey) implements AskedEncryption {}
 
-    /** By the cluster's own key (SSE-S3). */
+    /**
+ * Encryption with the cluster's own key (SSE-S3).
+ */
     record ByOwnKey() implements AskedEncryption {}
 
     /**
-     * By a key of the key management service (SSE-KMS).
-     *
-     * @param name null for the usual one
-     * @param context Base64 as it was sent; empty for none
-     */
+ * Encryption with a key from the key management service (SSE-KMS).
+ * @param name null for the default key
+ * @param context the encryption context in Base64, as sent; empty if there is none
+ */
     record ByManagedKey(@Nullable String name, String context, boolean bucketKey)
             implements AskedEncryption {}
 
-    /** By a key of the client's (SSE-C). */
+    /**
+ * Encryption with a customer-provided key (SSE-C).
+ */
     record ByCustomerKey(CustomerKey key) implements AskedEncryption {}
 
     /**
-     * Reads the headers.
-     *
-     * @throws S3Exception InvalidArgument; NotImplemented for two layers of encryption; what {@link
-     *     CustomerKey#of} throws
-     */
+ * Parses the encryption headers.
+ * @throws S3Exception InvalidArgument; NotImplemented for dual-layer encryption; or an error from {@link CustomerKey#of}
+ */
     static AskedEncryption of(Headers headers) {
         String method = headers.first(METHOD);
         CustomerKey customer = CustomerKey.of(headers);
@@ -55,7 +60,7 @@ public sealed interface AskedEncryption {
         }
         if ("aws:kms:dsse".equals(method)) {
             throw S3Error.NOT_IMPLEMENTED.failure(
-                    "Two layers of encryption (aws:kms:dsse) are not implemented: use aws:kms");
+                    "Dual-layer encryption (aws:kms:dsse) is not implemented. Use aws:kms.");
         }
         if (method != null && !method.equals("AES256")) {
             throw invalid(METHOD, method, "The encryption method specified is not supported");
@@ -87,7 +92,7 @@ public sealed interface AskedEncryption {
                 return sent;
             }
         } catch (IllegalArgumentException | IOException e) {
-            // answered below
+            // rejected below
         }
         throw invalid(
                 CONTEXT,

@@ -2,12 +2,16 @@ package io.cyxcloud.s3.core;
 
 import org.jspecify.annotations.Nullable;
 
-/** Whom a request is from, and how its signature covers the body. */
+/**
+ * The authenticated sender of a request, and how its signature covers the body.
+ */
 public sealed interface Authentication
         permits SigV4.Verified, Authentication.SignedForm, Authentication.Anonymous {
     PayloadMode payload();
 
-    /** A form whose policy is signed; nothing covers the body. */
+    /**
+ * A form upload with a signed policy. The signature does not cover the body.
+ */
     record SignedForm(Credential credential) implements Authentication {
         @Override
         public PayloadMode payload() {
@@ -15,7 +19,9 @@ public sealed interface Authentication
         }
     }
 
-    /** A request that claims no signature: from anybody. */
+    /**
+ * An unsigned request.
+ */
     record Anonymous(PayloadMode payload) implements Authentication {
         static Anonymous of(@Nullable String contentSha256) {
             return new Anonymous(PayloadMode.parse(contentSha256));

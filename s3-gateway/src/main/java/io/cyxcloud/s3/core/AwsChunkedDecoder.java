@@ -9,19 +9,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the aws-chunked framing off a body, as a state machine over bytes: input may come in pieces
- * of any size. Verifies the chain of chunk signatures, chunk by chunk as each ends; what a chunk
- * held has been handed out by then, so a caller commits nothing before {@link #finished()}.
- *
+ * A byte-level state machine that strips the aws-chunked framing from a body. Input may arrive in fragments of any size. Each chunk's signature is verified at the chunk's end, after its data has been output, so callers must not commit anything before {@link #finished()}.
+ * 
  * <pre>
  * body    = *(size [";chunk-signature=" hex] CRLF data CRLF) "0" [";chunk-signature=" hex] CRLF tail
  * tail    = CRLF / *(name ":" value CRLF) ["x-amz-trailer-signature:" hex CRLF] CRLF
  * </pre>
- *
- * One thread at a time.
+ * 
+ * Not thread-safe.
  */
 public final class AwsChunkedDecoder {
-    /** The longest line: a size with its signature is about 100 bytes. */
+    /**
+ * Maximum line length. A size line with its signature is about 100 bytes.
+ */
     public static final int LINE_BYTES_MAX = 1024;
 
     public static final int TRAILERS_MAX = 8;
@@ -45,21 +45,20 @@ public final class AwsChunkedDecoder {
     private final Map<String, String> trailers = new TreeMap<>();
     private int lineLength;
     private State state = State.SIZE;
-    private long missing; // of the body, announced and not yet seen in a chunk's size
-    private long left; // of the chunk
+    private long missing; // declared, but not yet covered by a chunk header
+    private long left; 
     private String claimed = "";
     private boolean trailerVerified;
 
     /**
-     * At the beginning of a body.
-     *
-     * @param signer null when chunks are not signed
-     * @param decodedLength of the body without the framing
-     */
+ * Creates a decoder for one body.
+ * @param signer null if the chunks are not signed
+ * @param decodedLength length of the body without framing
+ */
     public AwsChunkedDecoder(
             PayloadMode.Streaming mode, @Nullable ChunkSigner signer, long decodedLength) {
         if (mode.signed() != (signer != null)) {
-            throw new IllegalArgumentException(mode + ": a signer is needed iff it is signed");
+            throw new IllegalArgumentException(mode + ": a signer is required for signed modes and only for those");
         }
         this.signer = signer;
         this.trailing = mode.trailer();
@@ -67,11 +66,9 @@ public final class AwsChunkedDecoder {
     }
 
     /**
-     * Decodes until {@code in} is empty, {@code out} is full or the body is at its end.
-     *
-     * @throws S3Exception SignatureDoesNotMatch, IncompleteBody, InvalidRequest,
-     *     MalformedTrailerError
-     */
+ * Decodes until {@code in} is empty, {@code out} is full or the body ends.
+ * @throws S3Exception SignatureDoesNotMatch, IncompleteBody, InvalidRequest, MalformedTrailerError
+ */
     public void decode(ByteBuffer in, ByteBuffer out) {
         while (in.hasRemaining() && state != State.END) {
             switch (state) {
@@ -104,18 +101,19 @@ public final class AwsChunkedDecoder {
         }
     }
 
-    /** Whether the whole body came and every signature in it holds. */
+    /**
+ * Returns whether the body is complete and all of its signatures are verified.
+ */
     public boolean finished() {
         return state == State.END;
     }
 
     /**
-     * No more input comes.
-     *
-     * @throws S3Exception IncompleteBody
-     */
+ * Signals the end of the input.
+ * @throws S3Exception IncompleteBody
+ */
     public void endOfInput() {
-        // some clients leave out the very last line break
+        // Some clients omit the final line break.
         boolean tailMayEnd = trailing ? (signer == null || trailerVerified) : true;
         if (state == State.TRAILER && lineLength == 0 && tailMayEnd) {
             state = State.END;
@@ -125,7 +123,9 @@ public final class AwsChunkedDecoder {
         }
     }
 
-    /** Headers after the body, by lower-case name, once {@link #finished()}. */
+    /**
+ * Returns the trailing headers by lower-case name. Complete once {@link #finished()} is true.
+ */
     public Map<String, String> trailers() {
         return trailers;
     }

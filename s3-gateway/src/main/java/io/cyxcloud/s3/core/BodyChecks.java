@@ -7,12 +7,11 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client says its body hashes to.
- *
- * @param md5 of Content-MD5, in hex
- * @param sha256 of x-amz-content-sha256, in hex
+ * The digests that a client declared for a request body.
+ * @param md5 Content-MD5, in hex
+ * @param sha256 x-amz-content-sha256, in hex
  * @param algorithm the S3 checksum to compute, verify and store
- * @param checksum its value in Base64; null when it comes in the trailer
+ * @param checksum the checksum's value in Base64; null if it is sent in the trailer
  */
 public record BodyChecks(
         @Nullable String md5,
@@ -22,10 +21,9 @@ public record BodyChecks(
     private static final int MD5_BYTES = 16;
 
     /**
-     * Reads the headers of an upload.
-     *
-     * @throws S3Exception InvalidDigest, InvalidRequest, NotImplemented
-     */
+ * Parses the digest headers of an upload.
+ * @throws S3Exception InvalidDigest, InvalidRequest, NotImplemented
+ */
     public static BodyChecks of(Headers headers, PayloadMode payload) {
         String sha256 = payload instanceof PayloadMode.Sha256(String hex) ? hex : null;
         boolean trailing = payload instanceof PayloadMode.Streaming s && s.trailer();
@@ -47,10 +45,9 @@ public record BodyChecks(
     }
 
     /**
-     * The same of a body whose headers have no S3 checksum of it.
-     *
-     * @throws S3Exception InvalidDigest
-     */
+ * Parses the digest headers of a request whose S3 checksum headers do not describe its body.
+ * @throws S3Exception InvalidDigest
+ */
     public static BodyChecks withoutChecksum(Headers headers, PayloadMode payload) {
         String sha256 = payload instanceof PayloadMode.Sha256(String hex) ? hex : null;
         return new BodyChecks(contentMd5(headers), sha256, null, null);
@@ -95,7 +92,9 @@ public record BodyChecks(
         }
     }
 
-    /** Content-MD5 in hex, or null. */
+    /**
+ * Returns Content-MD5 in hex, or null if it is absent.
+ */
     public static @Nullable String contentMd5(Headers headers) {
         String base64 = headers.first("content-md5");
         if (base64 == null) {
@@ -107,7 +106,7 @@ public record BodyChecks(
                 return Hashes.hex(md5);
             }
         } catch (IllegalArgumentException e) {
-            // answered below
+            // rejected below
         }
         throw S3Error.INVALID_DIGEST.failure().with("Content-MD5", base64);
     }

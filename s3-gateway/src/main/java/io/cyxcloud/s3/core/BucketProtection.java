@@ -4,9 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Documents about how a bucket is encrypted and whether it may be public. Every object is encrypted
- * with a key of its own; so the documents that say this are taken, and those that ask for something
- * else are refused.
+ * Parses a bucket's encryption and public access block configurations. Every object is encrypted with its own key, so configurations that require anything else are rejected.
  */
 public final class BucketProtection {
     private static final List<String> BLOCKS =
@@ -21,10 +19,9 @@ public final class BucketProtection {
     private BucketProtection() {}
 
     /**
-     * A ServerSideEncryptionConfiguration.
-     *
-     * @throws S3Exception MalformedXML; NotImplemented for two layers of encryption
-     */
+ * Validates a ServerSideEncryptionConfiguration and returns it in normalized form.
+ * @throws S3Exception MalformedXML; NotImplemented for dual-layer encryption
+ */
     public static String encryption(byte[] document) {
         List<XmlElement> rules =
                 XmlElement.parse(document, "ServerSideEncryptionConfiguration").all("Rule");
@@ -49,8 +46,7 @@ public final class BucketProtection {
             }
             case "aws:kms:dsse" ->
                     throw S3Error.NOT_IMPLEMENTED.failure(
-                            "Two layers of encryption (aws:kms:dsse) are not implemented: use"
-                                    + " aws:kms");
+                            "Dual-layer encryption (aws:kms:dsse) is not implemented. Use aws:kms.");
             case null, default -> throw S3Error.MALFORMED_XML.failure();
         };
     }
@@ -67,7 +63,9 @@ public final class BucketProtection {
         return xml.close().text("BucketKeyEnabled", bucketKey).finish();
     }
 
-    /** What a ServerSideEncryptionConfiguration that was taken asks of objects. */
+    /**
+ * Returns the default encryption of a stored ServerSideEncryptionConfiguration.
+ */
     public static AskedEncryption byDefault(byte[] document) {
         XmlElement rule =
                 XmlElement.parse(document, "ServerSideEncryptionConfiguration")
@@ -83,10 +81,9 @@ public final class BucketProtection {
     }
 
     /**
-     * A PublicAccessBlockConfiguration.
-     *
-     * @throws S3Exception MalformedXML
-     */
+ * Validates a PublicAccessBlockConfiguration and returns it in normalized form.
+ * @throws S3Exception MalformedXML
+ */
     public static String publicAccessBlock(byte[] document) {
         XmlElement block = XmlElement.parse(document, "PublicAccessBlockConfiguration");
         XmlWriter xml = XmlWriter.document("PublicAccessBlockConfiguration");
@@ -94,7 +91,9 @@ public final class BucketProtection {
         return xml.finish();
     }
 
-    /** Whether a PublicAccessBlockConfiguration that was taken says this. */
+    /**
+ * Returns whether the named setting is enabled in a stored PublicAccessBlockConfiguration.
+ */
     public static boolean isBlocked(byte[] document, String what) {
         return isTrue(XmlElement.parse(document, "PublicAccessBlockConfiguration").childText(what));
     }

@@ -5,14 +5,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of an object that a Range header asks for (RFC 9110, 14.1.2). As on S3, a header that
- * cannot be parsed, another unit and a list of ranges all mean the whole object.
+ * The bytes that a Range header selects (RFC 9110, 14.1.2). As in S3, an unparsable header, another unit or a list of ranges selects the entire object.
  */
 public sealed interface ByteRange {
-    /** Everything: 200. */
+    /**
+ * The entire object (status 200).
+ */
     record Whole() implements ByteRange {}
 
-    /** From {@code first} to {@code last}, both within the object: 206. */
+    /**
+ * Bytes {@code first} to {@code last} inclusive, both within the object (status 206).
+ */
     record Part(long first, long last) implements ByteRange {
         public Part {
             if (first < 0 || last < first) {
@@ -25,12 +28,16 @@ public sealed interface ByteRange {
         }
     }
 
-    /** Nothing of it is within the object: 416. */
+    /**
+ * A range entirely outside the object (status 416).
+ */
     record Unsatisfiable() implements ByteRange {}
 
     Pattern FORM = Pattern.compile("bytes\\s*=\\s*(\\d*)\\s*-\\s*(\\d*)", Pattern.CASE_INSENSITIVE);
 
-    /** What the header means for an object of this size. */
+    /**
+ * Resolves the header against an object of the given size.
+ */
     static ByteRange of(@Nullable String header, long sizeBytes) {
         Matcher form = FORM.matcher(header == null ? "" : header.strip());
         if (!form.matches()) {
@@ -57,7 +64,9 @@ public sealed interface ByteRange {
                 : new Part(Math.max(0, sizeBytes - count), sizeBytes - 1);
     }
 
-    /** The number, or the largest there is. */
+    /**
+ * Parses the digits, saturating at {@link Long#MAX_VALUE}.
+ */
     private static long saturated(String digits) {
         try {
             return Long.parseLong(digits);

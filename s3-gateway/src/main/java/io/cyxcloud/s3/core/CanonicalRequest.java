@@ -4,11 +4,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * SigV4's canonical request, as S3 wants it: the path is encoded once and not normalised.
- *
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonS3/latest/API/sig-v4-header-based-auth.html">Signature
- *     calculations</a>
+ * Builds SigV4's canonical request with S3's rules: the path is encoded once and not normalized.
+ * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/sig-v4-header-based-auth.html">Signature calculations</a>
  */
 public final class CanonicalRequest {
     static final String SIGNATURE_PARAMETER = "X-Amz-Signature";
@@ -16,10 +13,9 @@ public final class CanonicalRequest {
     private CanonicalRequest() {}
 
     /**
-     * The text that is hashed.
-     *
-     * @param signedHeaders lower-case names, sorted
-     */
+ * Returns the canonical request.
+ * @param signedHeaders lower-case names, sorted
+ */
     public static String of(RequestHead head, List<String> signedHeaders, String payloadHash) {
         String headers =
                 signedHeaders.stream()
@@ -35,7 +31,9 @@ public final class CanonicalRequest {
                 payloadHash);
     }
 
-    /** The string to sign of a canonical request. */
+    /**
+ * Returns the string to sign for a canonical request.
+ */
     public static String stringToSign(String canonical, String amzDate, SigningScope scope) {
         return String.join(
                 "\n", SigV4.ALGORITHM, amzDate, scope.text(), Hashes.sha256Hex(canonical));
@@ -47,7 +45,9 @@ public final class CanonicalRequest {
                 .collect(Collectors.joining(","));
     }
 
-    /** Blanks around the value go, runs of blanks inside become one. */
+    /**
+ * Trims the value and collapses each run of white space to one space.
+ */
     private static String fold(String value) {
         StringBuilder out = new StringBuilder(value.length());
         for (String word : value.strip().split("[ \t]+", -1)) {

@@ -11,7 +11,9 @@ import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
 import org.jspecify.annotations.Nullable;
 
-/** S3's checksums of an object. */
+/**
+ * The checksum algorithms that S3 supports for objects.
+ */
 public enum ChecksumAlgorithm {
     CRC32(4),
     CRC32C(4),
@@ -19,9 +21,13 @@ public enum ChecksumAlgorithm {
     SHA1(20),
     SHA256(32);
 
-    /** A checksum being computed. One thread at a time. */
+    /**
+ * A running checksum computation. Not thread-safe.
+ */
     public interface Running {
-        /** Takes the bytes between position and limit; may move the position. */
+        /**
+ * Adds the buffer's remaining bytes. May advance its position.
+ */
         void update(ByteBuffer data);
 
         byte[] value();
@@ -39,12 +45,16 @@ public enum ChecksumAlgorithm {
         this.sizeBytes = sizeBytes;
     }
 
-    /** {@code x-amz-checksum-crc32} and so on. */
+    /**
+ * Returns the header name, such as {@code x-amz-checksum-crc32}.
+ */
     public String header() {
         return HEADER_PREFIX + name().toLowerCase(Locale.ROOT);
     }
 
-    /** {@code ChecksumCRC32} and so on, as in XML. */
+    /**
+ * Returns the XML element name, such as {@code ChecksumCRC32}.
+ */
     public String element() {
         return "Checksum" + name();
     }
@@ -67,12 +77,16 @@ public enum ChecksumAlgorithm {
         return null;
     }
 
-    /** What a checksum in S3's form is of: with a count of parts it is of theirs. */
+    /**
+ * Returns the type of a checksum value. A value with a part count suffix is composite.
+ */
     public static ChecksumType type(String value) {
         return value.contains("-") ? ChecksumType.COMPOSITE : ChecksumType.FULL_OBJECT;
     }
 
-    /** Whether the text is Base64 of as many bytes as this algorithm gives. */
+    /**
+ * Returns whether the text is valid Base64 of this algorithm's digest length.
+ */
     public boolean isValid(String base64) {
         try {
             return Base64.getDecoder().decode(base64).length == sizeBytes;

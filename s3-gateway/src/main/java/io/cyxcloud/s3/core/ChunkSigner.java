@@ -1,8 +1,7 @@
 package io.cyxcloud.s3.core;
 
 /**
- * The chain of chunk signatures of one body: each covers the one before it, the first covers the
- * request's. One thread at a time.
+ * Computes the chain of chunk signatures of one body. Each signature covers the previous one, and the first covers the request's signature. Not thread-safe.
  */
 public final class ChunkSigner {
     private final SigningKey key;
@@ -11,10 +10,9 @@ public final class ChunkSigner {
     private String previous;
 
     /**
-     * A chain that has not begun.
-     *
-     * @param seed the request's signature
-     */
+ * Starts a chain.
+ * @param seed the request's signature
+ */
     public ChunkSigner(SigningKey key, SigningScope scope, String amzDate, String seed) {
         this.key = key;
         this.scope = scope;
@@ -27,7 +25,9 @@ public final class ChunkSigner {
                 request.key(), request.scope(), request.amzDate(), request.signature());
     }
 
-    /** The signature of the next chunk, whose data has this hash in hex. */
+    /**
+ * Returns the signature of the next chunk, given the hex SHA-256 of its data.
+ */
     public String chunk(String dataSha256) {
         previous =
                 key.sign(
@@ -42,7 +42,9 @@ public final class ChunkSigner {
         return previous;
     }
 
-    /** The signature of the trailer: {@code name:value\n} a header. */
+    /**
+ * Returns the signature of the trailer, given as one {@code name:value\n} line per header.
+ */
     public String trailer(String canonicalTrailer) {
         previous =
                 key.sign(

@@ -7,10 +7,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request says of its own signature, from the Authorization header or the query.
- *
+ * The unverified signature fields of a request, from its Authorization header or query string.
  * @param signedHeaders lower-case names, sorted
- * @param presigned it came in the query
+ * @param presigned whether the fields came from the query string
  */
 record Claim(
         String accessKey,
@@ -79,7 +78,9 @@ record Claim(
         return value;
     }
 
-    /** Access keys may hold slashes; the scope is the last four parts. */
+    /**
+ * Access keys may contain slashes, so the scope is taken to be the last four segments.
+ */
     private static String accessKey(String credential, boolean presigned) {
         int end = credential.length();
         for (int i = 0; i < 4; i++) {

@@ -5,7 +5,9 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/** ListObjectsV2's token: a form byte and where the page before ended, in URL-safe Base64. */
+/**
+ * The ListObjectsV2 continuation token: a format byte and the previous page's last key, in URL-safe Base64.
+ */
 public final class ContinuationToken {
     private static final byte FORM = 1;
 
@@ -18,10 +20,9 @@ public final class ContinuationToken {
     }
 
     /**
-     * The key after which the page starts.
-     *
-     * @throws S3Exception InvalidArgument
-     */
+ * Returns the key after which the page starts.
+ * @throws S3Exception InvalidArgument
+ */
     public static String decode(String token) {
         try {
             ByteBuffer raw = ByteBuffer.wrap(Base64.getUrlDecoder().decode(token));
@@ -29,7 +30,7 @@ public final class ContinuationToken {
                 return StandardCharsets.UTF_8.newDecoder().decode(raw).toString();
             }
         } catch (IllegalArgumentException | CharacterCodingException e) {
-            // answered below
+            // rejected below
         }
         throw S3Error.INVALID_ARGUMENT
                 .failure("The continuation token provided is incorrect")

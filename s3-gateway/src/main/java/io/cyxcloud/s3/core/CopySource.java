@@ -6,17 +6,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The object that {@code x-amz-copy-source} names: {@code [/]bucket/key[?versionId=...]}. Without a
- * version it is the current one.
+ * The object named by {@code x-amz-copy-source}: {@code [/]bucket/key[?versionId=...]}. A null version means the current one.
  */
 public record CopySource(String bucket, String key, @Nullable VersionName version) {
     private static final Pattern RANGE = Pattern.compile("bytes=(\\d{1,18})-(\\d{1,18})");
 
     /**
-     * Parses the header.
-     *
-     * @throws S3Exception InvalidArgument when it names no object, or a version that is not there
-     */
+ * Parses the header.
+ * @throws S3Exception InvalidArgument if it names no object or has an invalid version id
+ */
     public static CopySource parse(String header) {
         String text = header.startsWith("/") ? header.substring(1) : header;
         int mark = text.indexOf("?versionId=");
@@ -40,10 +38,9 @@ public record CopySource(String bucket, String key, @Nullable VersionName versio
     }
 
     /**
-     * Parses x-amz-copy-source-range, which knows {@code bytes=first-last} only.
-     *
-     * @throws S3Exception InvalidArgument, or InvalidRange when it is not within the object
-     */
+ * Parses x-amz-copy-source-range, which supports only {@code bytes=first-last}.
+ * @throws S3Exception InvalidArgument, or InvalidRange if the range exceeds the object
+ */
     public static ByteRange.Part range(String header, long sizeBytes) {
         Matcher form = RANGE.matcher(header.strip());
         long first = form.matches() ? Long.parseLong(form.group(1)) : 1;

@@ -10,7 +10,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A bucket's CORS configuration: which pages of other origins may do what. */
+/**
+ * A bucket's CORS configuration, which controls cross-origin requests from browsers.
+ */
 public record CorsRules(List<Rule> rules) {
     static final int RULES_MAX = 100;
     private static final int ID_CHARS_MAX = 255;
@@ -18,15 +20,13 @@ public record CorsRules(List<Rule> rules) {
     private static final Set<String> METHODS = Set.of("GET", "PUT", "HEAD", "POST", "DELETE");
 
     /**
-     * A rule.
-     *
-     * @param id null when it has none
-     * @param origins each with at most one wildcard
-     * @param headers that requests may have, lower case, each with at most one wildcard
-     * @param exposed headers of answers that pages may read
-     * @param maxAgeSeconds for which a browser may remember a preflight's answer; null for its own
-     *     idea of that
-     */
+ * One CORS rule.
+ * @param id null if the rule has none
+ * @param origins allowed origins, each with at most one wildcard
+ * @param headers allowed request headers, in lower case, each with at most one wildcard
+ * @param exposed response headers that scripts may read
+ * @param maxAgeSeconds how long a browser may cache a preflight response; null for the browser's default
+ */
     public record Rule(
             @Nullable String id,
             List<String> origins,
@@ -49,7 +49,9 @@ public record CorsRules(List<Rule> rules) {
                                     headers.stream().anyMatch(pattern -> matches(pattern, name)));
         }
 
-        /** Headers of an answer to a page of this origin. */
+        /**
+ * Returns the CORS response headers for a request from this origin.
+ */
         public Map<String, String> answer(String origin) {
             Map<String, String> answer = new TreeMap<>();
             if (origins.contains(ANY)) {
@@ -77,10 +79,9 @@ public record CorsRules(List<Rule> rules) {
     }
 
     /**
-     * Reads a CORSConfiguration.
-     *
-     * @throws S3Exception MalformedXML, InvalidRequest
-     */
+ * Parses a CORSConfiguration.
+ * @throws S3Exception MalformedXML, InvalidRequest
+ */
     public static CorsRules parse(byte[] document) {
         List<Rule> rules = new ArrayList<>();
         for (XmlElement rule : XmlElement.parse(document, "CORSConfiguration").all("CORSRule")) {
@@ -92,7 +93,9 @@ public record CorsRules(List<Rule> rules) {
         return new CorsRules(rules);
     }
 
-    /** The configuration as a document of S3's. */
+    /**
+ * Returns the configuration as an S3 XML document.
+ */
     public String document() {
         XmlWriter xml = XmlWriter.document("CORSConfiguration");
         for (Rule rule : rules) {
@@ -113,16 +116,17 @@ public record CorsRules(List<Rule> rules) {
     }
 
     /**
-     * The first rule that allows a request.
-     *
-     * @param headers that it wants to have; of a request that is no preflight none
-     */
+ * Returns the first rule that allows a request.
+ * @param headers the headers that a preflight request lists; empty for other requests
+ */
     public Optional<Rule> find(String origin, String method, List<String> headers) {
         List<String> asked = headers.stream().map(h -> h.toLowerCase(Locale.ROOT)).toList();
         return rules.stream().filter(rule -> rule.allows(origin, method, asked)).findFirst();
     }
 
-    /** The names in an Access-Control-Request-Headers header. */
+    /**
+ * Splits an Access-Control-Request-Headers value into header names.
+ */
     public static List<String> names(@Nullable String header) {
         return header == null
                 ? List.of()

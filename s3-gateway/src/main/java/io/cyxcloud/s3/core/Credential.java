@@ -5,13 +5,12 @@ import io.cyxcloud.s3.core.policy.Requester;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An access key, its secret, and whom it stands for.
- *
- * @param ownerId the account that owns what is created with this key
- * @param userName empty for the configuration's
- * @param policies what is written of the user
- * @param session of a temporary key; null for a lasting one
- * @param root whether it is the configuration's, which may do everything
+ * An access key, its secret and the principal that it authenticates.
+ * @param ownerId the account that owns resources created with this key
+ * @param userName empty for the root key and for roles
+ * @param policies the principal's identity policies
+ * @param session the session of a temporary key; null for a long-term key
+ * @param root whether this is the configured root key, which may do everything
  */
 public record Credential(
         String accessKey,
@@ -28,14 +27,18 @@ public record Credential(
         }
     }
 
-    /** The key pair of the configuration. */
+    /**
+ * Returns the root credential from the configuration.
+ */
     public static Credential root(
             String accessKey, String secretKey, String ownerId, String displayName) {
         return new Credential(
                 accessKey, secretKey, ownerId, "", displayName, IdentityPolicies.NONE, null, true);
     }
 
-    /** A key pair of a user of whom no policy is written. */
+    /**
+ * Returns the credential of a user without policies.
+ */
     public static Credential user(
             String accessKey,
             String secretKey,
@@ -53,19 +56,25 @@ public record Credential(
                 false);
     }
 
-    /** The same where this is written of the user. */
+    /**
+ * Returns a copy with the given identity policies.
+ */
     public Credential with(IdentityPolicies written) {
         return new Credential(
                 accessKey, secretKey, ownerId, userName, displayName, written, session, root);
     }
 
-    /** A temporary key pair of the same user, or of the configuration. */
+    /**
+ * Returns a temporary credential for the same user, or for root.
+ */
     public Credential temporary(String otherKey, String otherSecret, Session of) {
         return new Credential(
                 otherKey, otherSecret, ownerId, userName, displayName, policies, of, root);
     }
 
-    /** A temporary key pair of a role. */
+    /**
+ * Returns a temporary credential for a role.
+ */
     public static Credential role(
             String accessKey,
             String secretKey,
@@ -76,12 +85,16 @@ public record Credential(
                 accessKey, secretKey, ownerId, "", session.role(), policies, session, false);
     }
 
-    /** As policies see it. */
+    /**
+ * Returns the principal for policy evaluation.
+ */
     public Requester requester() {
         return new Requester(ownerId, userName, session == null ? "" : session.role(), policies);
     }
 
-    /** As STS calls it. */
+    /**
+ * Returns the principal's ARN, as STS reports it.
+ */
     public String arn() {
         if (session != null && session.hasRole()) {
             return arn(ownerId, session.role(), session.name());
@@ -89,12 +102,16 @@ public record Credential(
         return "arn:aws:iam::" + ownerId + (root ? ":root" : ":user/" + userName);
     }
 
-    /** A session of a role as STS calls it. */
+    /**
+ * Returns the ARN of an assumed-role session.
+ */
     public static String arn(String roleId, String role, String sessionName) {
         return "arn:aws:sts::%s:assumed-role/%s/%s".formatted(roleId, role, sessionName);
     }
 
-    /** Without the secret. */
+    /**
+ * Omits the secret.
+ */
     @Override
     public String toString() {
         return "Credential[" + accessKey + ", " + ownerId + "]";

@@ -4,34 +4,32 @@ import io.cyxcloud.events.value.Quota;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The access keys there are. Implementations are thread-safe and do not block. */
+/**
+ * Looks up access keys. Implementations are thread-safe and do not block.
+ */
 public interface Credentials {
     /**
-     * The credential of a key with which requests may be signed.
-     *
-     * @throws S3Exception ServiceUnavailable while it is not known which keys there are
-     */
+ * Returns the credential of an active access key.
+ * @throws S3Exception ServiceUnavailable until the access keys have been loaded
+ */
     Optional<Credential> find(String accessKey);
 
     /**
-     * The credential of a temporary key.
-     *
-     * @param token that comes with it
-     * @param nowMs Unix ms
-     * @throws S3Exception InvalidToken, ExpiredToken, or ServiceUnavailable as above
-     */
+ * Returns the credential of a temporary key.
+ * @param token the key's session token
+ * @param nowMs Unix ms
+ * @throws S3Exception InvalidToken, ExpiredToken, or ServiceUnavailable as for {@link #find}
+ */
     default Credential temporary(String accessKey, String token, long nowMs) {
         throw S3Error.INVALID_TOKEN.failure();
     }
 
     /**
-     * The credential that a request names.
-     *
-     * @param token null but for a temporary key
-     * @param nowMs Unix ms
-     * @throws S3Exception InvalidAccessKeyId, InvalidToken, ExpiredToken, or ServiceUnavailable as
-     *     above
-     */
+ * Returns the credential that a request names.
+ * @param token the session token; null for a long-term key
+ * @param nowMs Unix ms
+ * @throws S3Exception InvalidAccessKeyId, InvalidToken, ExpiredToken, or ServiceUnavailable as for {@link #find}
+ */
     default Credential require(String accessKey, @Nullable String token, long nowMs) {
         return token != null
                 ? temporary(accessKey, token, nowMs)
@@ -42,15 +40,21 @@ public interface Credentials {
                                         .with("AWSAccessKeyId", accessKey));
     }
 
-    /** The name of an owner; its id, where there is none. */
+    /**
+ * Returns the owner. Its id serves as the display name if it has none.
+ */
     Owner owner(String ownerId);
 
-    /** What all buckets of an owner may hold together. */
+    /**
+ * Returns the quota that applies to all buckets of an owner together.
+ */
     default Quota quota(String ownerId) {
         return Quota.NONE;
     }
 
-    /** The one key of the configuration. */
+    /**
+ * Returns credentials that contain only the root key.
+ */
     static Credentials of(Credential root) {
         return new Credentials() {
             @Override

@@ -6,8 +6,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key of the client's own (SSE-C), as the headers of a request bring it. The key is in no answer
- * and in no text.
+ * A customer-provided encryption key (SSE-C) from a request's headers. The key never appears in a response or a string representation.
  */
 public final class CustomerKey {
     private static final String OF_REQUEST = "x-amz-server-side-encryption-customer-";
@@ -30,30 +29,37 @@ public final class CustomerKey {
     }
 
     /**
-     * The key of what is written or read; null when the headers name none.
-     *
-     * @throws S3Exception InvalidArgument or InvalidEncryptionAlgorithmError
-     */
+ * Returns the key for the object being written or read, or null if the headers have none.
+ * @throws S3Exception InvalidArgument or InvalidEncryptionAlgorithmError
+ */
     public static @Nullable CustomerKey of(Headers headers) {
         return of(headers, OF_REQUEST);
     }
 
-    /** The key of the object that is copied. */
+    /**
+ * Returns the key for the source of a copy, or null if the headers have none.
+ */
     public static @Nullable CustomerKey ofSource(Headers headers) {
         return of(headers, OF_SOURCE);
     }
 
-    /** A copy of its 32 bytes. */
+    /**
+ * Returns a copy of the key's 32 bytes.
+ */
     public byte[] content() {
         return key.clone();
     }
 
-    /** What is answered: which key it was, and not the key. */
+    /**
+ * Returns the response headers, which identify the key only by its MD5.
+ */
     public Map<String, String> answer() {
         return Map.of(OF_REQUEST + "algorithm", CIPHER, OF_REQUEST + "key-MD5", md5);
     }
 
-    /** A canonical request as it may be told: clients write errors into their logs. */
+    /**
+ * Redacts keys from a canonical request, because clients log the errors that contain it.
+ */
     static String hidden(String canonical) {
         String headersHidden = KEY_LINE.matcher(canonical).replaceAll("$1:(hidden)");
         return KEY_PARAMETER.matcher(headersHidden).replaceAll("$1(hidden)");
@@ -116,7 +122,9 @@ public final class CustomerKey {
         }
     }
 
-    /** The key itself stays out of the answer. */
+    /**
+ * Builds an error that does not echo the header's value, which may be the key.
+ */
     private static S3Exception invalid(
             String header, @Nullable String demand, @Nullable String message) {
         return S3Error.INVALID_ARGUMENT

@@ -4,11 +4,15 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Children as the schema of a document has them; what is not so is MalformedXML. */
+/**
+ * Reads and validates the children of an XML element. Schema violations fail with MalformedXML.
+ */
 public final class Elements {
     private Elements() {}
 
-    /** Refuses others, and those that come twice; transitions of a lifecycle may. */
+    /**
+ * Rejects unknown and repeated children. Only lifecycle transitions may repeat.
+ */
     public static void requireOnly(XmlElement parent, Set<String> names) {
         Set<String> seen = new HashSet<>();
         for (XmlElement child : parent.children()) {
@@ -35,7 +39,9 @@ public final class Elements {
         }
     }
 
-    /** Null where there is none. */
+    /**
+ * Returns the child's numeric value, or null if the child is absent.
+ */
     public static @Nullable Long numberIfAny(XmlElement parent, String name) {
         return parent.child(name) == null ? null : Long.valueOf(number(parent, name));
     }

@@ -1,10 +1,11 @@
 package io.cyxcloud.s3.core;
 
-/** The body of an answer that is not a success. */
+/**
+ * Builds the XML body of an S3 error response.
+ */
 public final class ErrorDocument {
     private ErrorDocument() {}
 
-    /** The document. */
     public static String of(S3Exception failure, String path, String requestId, String hostId) {
         XmlWriter xml =
                 XmlWriter.plainDocument("Error")

@@ -8,9 +8,13 @@ import java.util.HexFormat;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** The hash functions of the JDK, without their checked exceptions. */
+/**
+ * The JDK's hash functions, without their checked exceptions.
+ */
 public final class Hashes {
-    /** SHA-256 of nothing, in hex. */
+    /**
+ * SHA-256 of the empty string, in hex.
+ */
     public static final String EMPTY_SHA256 =
             "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
 
@@ -40,7 +44,9 @@ public final class Hashes {
         return hmac("HmacSHA256", key, text);
     }
 
-    /** Of signatures of version 2. */
+    /**
+ * Computes the HMAC that Signature Version 2 uses.
+ */
     public static byte[] hmacSha1(String key, String text) {
         return hmac("HmacSHA1", key.getBytes(StandardCharsets.UTF_8), text);
     }
@@ -51,11 +57,13 @@ public final class Hashes {
             mac.init(new SecretKeySpec(key, algorithm));
             return mac.doFinal(text.getBytes(StandardCharsets.UTF_8));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e); // every JDK has it
+            throw new IllegalStateException(e); // every JDK provides these algorithms
         }
     }
 
-    /** Compares in a time that does not depend on where the two differ. */
+    /**
+ * Compares two strings in time that does not depend on where they differ.
+ */
     public static boolean sameText(String a, String b) {
         return MessageDigest.isEqual(
                 a.getBytes(StandardCharsets.UTF_8), b.getBytes(StandardCharsets.UTF_8));
@@ -65,7 +73,7 @@ public final class Hashes {
         try {
             return MessageDigest.getInstance(algorithm);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // every JDK has it
+            throw new IllegalStateException(e); // every JDK provides these algorithms
         }
     }
 }

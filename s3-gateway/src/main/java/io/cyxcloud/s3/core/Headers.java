@@ -8,7 +8,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The headers of a request: immutable, names in lower case, values of a name in their order. */
+/**
+ * The headers of a request. Names are in lower case, and each name's values keep their order. Immutable.
+ */
 public final class Headers {
     private final Map<String, List<String>> values;
 
@@ -29,7 +31,9 @@ public final class Headers {
         return of(fields.entrySet());
     }
 
-    /** The first value without blanks around it, or null. */
+    /**
+ * Returns the first value, trimmed, or null if the header is absent.
+ */
     public @Nullable String first(String name) {
         List<String> all = values.get(name);
         return all == null ? null : all.getFirst().strip();
@@ -43,7 +47,9 @@ public final class Headers {
         return values.getOrDefault(name, List.of());
     }
 
-    /** In alphabetical order. */
+    /**
+ * Returns the header names in alphabetical order.
+ */
     public Set<String> names() {
         return values.keySet();
     }

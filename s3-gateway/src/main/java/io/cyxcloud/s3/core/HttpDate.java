@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** HTTP dates (RFC 9110, 5.6.7): IMF-fixdate written, the two obsolete forms read too. */
+/**
+ * HTTP dates (RFC 9110, 5.6.7). Writes IMF-fixdate and also parses the two obsolete formats.
+ */
 public final class HttpDate {
     private static final DateTimeFormatter IMF =
             DateTimeFormatter.ofPattern("EEE, dd MMM uuuu HH:mm:ss 'GMT'", Locale.ENGLISH)
@@ -35,13 +37,15 @@ public final class HttpDate {
         return IMF.format(Instant.ofEpochMilli(atMs));
     }
 
-    /** Unix ms, or null when it is not an HTTP date. */
+    /**
+ * Returns the time in Unix ms, or null if the text is not an HTTP date.
+ */
     public static @Nullable Long parse(String text) {
         for (DateTimeFormatter format : READ) {
             try {
                 return ZonedDateTime.parse(text.strip(), format).toInstant().toEpochMilli();
             } catch (DateTimeException e) {
-                // the next form may fit
+                // try the next format
             }
         }
         return null;

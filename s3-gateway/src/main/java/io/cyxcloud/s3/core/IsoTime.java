@@ -7,7 +7,9 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
-/** The times in S3's XML: {@code 2009-10-12T17:50:30.000Z}. */
+/**
+ * Parses and formats the timestamps in S3's XML: {@code 2009-10-12T17:50:30.000Z}.
+ */
 public final class IsoTime {
     private static final DateTimeFormatter FORMAT =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT);
@@ -15,16 +17,15 @@ public final class IsoTime {
     private IsoTime() {}
 
     /**
-     * Reads a time of ISO 8601 with a zone.
-     *
-     * @return Unix time in ms
-     * @throws S3Exception InvalidArgument
-     */
+ * Parses an ISO 8601 timestamp with a zone offset.
+ * @return Unix time in ms
+ * @throws S3Exception InvalidArgument
+ */
     public static long parse(String text) {
         try {
             return OffsetDateTime.parse(text).toInstant().toEpochMilli();
         } catch (DateTimeException | ArithmeticException e) {
-            throw S3Error.INVALID_ARGUMENT.failure("Not a date of ISO 8601: " + text);
+            throw S3Error.INVALID_ARGUMENT.failure("Not an ISO 8601 date: " + text);
         }
     }
 

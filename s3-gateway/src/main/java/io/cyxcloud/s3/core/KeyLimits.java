@@ -3,31 +3,30 @@ package io.cyxcloud.s3.core;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
-/** What one access key may ask of a gateway; beyond it requests are refused. Thread-safe. */
+/**
+ * Enforces the request rate and concurrency limits of each access key. Thread-safe.
+ */
 public final class KeyLimits {
     private final RequestRates rates;
     private final int openMax;
     private final ConcurrentMap<String, Integer> open = new ConcurrentHashMap<>();
 
     /**
-     * Each is of one key, and 0 for as many as it likes.
-     *
-     * @param perSecondMax requests that begin in a second
-     * @param openMax requests at once, also those that wait for their client; over HTTP/1.1 each is
-     *     a connection
-     */
+ * Creates a limiter. Both limits apply per key, and 0 means unlimited.
+ * @param perSecondMax requests started per second
+ * @param openMax concurrent requests, including those waiting for the client; over HTTP/1.1 each is a connection
+ */
     public KeyLimits(int perSecondMax, int openMax) {
         this.rates = new RequestRates(perSecondMax);
         this.openMax = openMax;
     }
 
     /**
-     * A key's request begins.
-     *
-     * @param nowNs of {@link System#nanoTime}
-     * @return to be run once, when the request has ended
-     * @throws S3Exception SlowDown
-     */
+ * Admits a request.
+ * @param nowNs from {@link System#nanoTime}
+ * @return a callback to run exactly once when the request ends
+ * @throws S3Exception SlowDown
+ */
     public Runnable begin(String accessKey, long nowNs) {
         rates.admit(accessKey, nowNs);
         if (openMax == 0) {

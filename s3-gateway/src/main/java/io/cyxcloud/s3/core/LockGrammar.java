@@ -6,7 +6,9 @@ import io.cyxcloud.events.object.Retention;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Retention, legal hold and object lock configuration, as headers and documents have them. */
+/**
+ * Parses and formats retention, legal hold and Object Lock settings in headers and XML documents.
+ */
 public final class LockGrammar {
     public static final String MODE_HEADER = "x-amz-object-lock-mode";
     public static final String UNTIL_HEADER = "x-amz-object-lock-retain-until-date";
@@ -16,10 +18,9 @@ public final class LockGrammar {
     private LockGrammar() {}
 
     /**
-     * The retention that a write asks for, or null.
-     *
-     * @throws S3Exception InvalidArgument
-     */
+ * Returns the retention that a write's headers request, or null.
+ * @throws S3Exception InvalidArgument
+ */
     public static @Nullable Retention retention(Headers headers, long nowMs) {
         String mode = headers.first(MODE_HEADER);
         String until = headers.first(UNTIL_HEADER);
@@ -33,7 +34,9 @@ public final class LockGrammar {
         return retention(mode, until, nowMs, S3Error.INVALID_ARGUMENT);
     }
 
-    /** Whether a write asks for a legal hold. */
+    /**
+ * Returns whether a write's headers request a legal hold.
+ */
     public static boolean legalHold(Headers headers) {
         String hold = headers.first(HOLD_HEADER);
         if (hold != null && !hold.equals("ON") && !hold.equals("OFF")) {
@@ -48,10 +51,9 @@ public final class LockGrammar {
     }
 
     /**
-     * Reads a Retention document; null for an empty one, which takes the retention off.
-     *
-     * @throws S3Exception MalformedXML, InvalidArgument
-     */
+ * Parses a Retention document. Returns null for an empty one, which removes the retention.
+ * @throws S3Exception MalformedXML, InvalidArgument
+ */
     public static @Nullable Retention retention(byte[] document, long nowMs) {
         XmlElement retention = XmlElement.parse(document, "Retention");
         String mode = retention.childText("Mode");
@@ -73,10 +75,9 @@ public final class LockGrammar {
     }
 
     /**
-     * Reads a LegalHold document.
-     *
-     * @throws S3Exception MalformedXML
-     */
+ * Parses a LegalHold document.
+ * @throws S3Exception MalformedXML
+ */
     public static boolean legalHold(byte[] document) {
         String status = XmlElement.parse(document, "LegalHold").childText("Status");
         if (status == null || !(status.equals("ON") || status.equals("OFF"))) {
@@ -90,10 +91,9 @@ public final class LockGrammar {
     }
 
     /**
-     * Reads an ObjectLockConfiguration: the default retention, or null for none.
-     *
-     * @throws S3Exception MalformedXML, InvalidRetentionPeriod
-     */
+ * Parses an ObjectLockConfiguration and returns its default retention, or null if it has none.
+ * @throws S3Exception MalformedXML, InvalidRetentionPeriod
+ */
     public static @Nullable DefaultRetention configuration(byte[] document) {
         XmlElement configuration = XmlElement.parse(document, "ObjectLockConfiguration");
         if (!"Enabled".equals(configuration.childText("ObjectLockEnabled"))) {

@@ -13,19 +13,24 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an upload says of an object beside its bytes.
- *
- * @param system content-type and so on, by lower-case name
- * @param user by lower-case name without {@code x-amz-meta-}
+ * The metadata that an upload's headers attach to an object.
+ * @param system system headers such as content-type, by lower-case name
+ * @param user user metadata by lower-case name, without {@code x-amz-meta-}
  */
 public record ObjectHeaders(Map<String, String> system, Map<String, String> user) {
-    /** Names and values of user metadata, in UTF-8. */
+    /**
+ * Limit on the names and values of user metadata, in UTF-8 bytes.
+ */
     public static final int USER_METADATA_BYTES_MAX = 2048;
 
-    /** System headers, which S3 gives back as they came. */
+    /**
+ * Limit on the system headers, which S3 returns unchanged.
+ */
     public static final int SYSTEM_BYTES_MAX = 6144;
 
-    /** Where visitors of a website are sent who ask for the object. */
+    /**
+ * The location to which website requests for the object are redirected.
+ */
     public static final String REDIRECT = "x-amz-website-redirect-location";
 
     private static final Pattern ADDRESS = Pattern.compile("(?:/|https?://)[!-~]{0,2040}");
@@ -48,10 +53,9 @@ public record ObjectHeaders(Map<String, String> system, Map<String, String> user
     }
 
     /**
-     * Reads the headers of a request.
-     *
-     * @throws S3Exception MetadataTooLarge, InvalidRedirectLocation
-     */
+ * Extracts the object metadata from a request's headers.
+ * @throws S3Exception MetadataTooLarge, InvalidRedirectLocation
+ */
     public static ObjectHeaders of(Headers headers) {
         Map<String, String> system = new TreeMap<>();
         Map<String, String> user = new TreeMap<>();
@@ -78,7 +82,9 @@ public record ObjectHeaders(Map<String, String> system, Map<String, String> user
         return new ObjectHeaders(system, user);
     }
 
-    /** The same for a copy, whose request says where it redirects to, if anywhere. */
+    /**
+ * Returns the metadata for a copy. The redirect location comes from the request, not from the source.
+ */
     public ObjectHeaders ofCopy(Headers headers) {
         Map<String, String> copied = new TreeMap<>(system);
         copied.remove(REDIRECT);
@@ -111,7 +117,9 @@ public record ObjectHeaders(Map<String, String> system, Map<String, String> user
         return text.getBytes(StandardCharsets.UTF_8).length;
     }
 
-    /** aws-chunked is about the transfer, not about the object. */
+    /**
+ * Removes aws-chunked, which describes the transfer and not the object.
+ */
     private static @Nullable String withoutAwsChunked(@Nullable String encodings) {
         if (encodings == null || !encodings.toLowerCase(Locale.ROOT).contains(AWS_CHUNKED)) {
             return encodings;
@@ -122,7 +130,9 @@ public record ObjectHeaders(Map<String, String> system, Map<String, String> user
                 .collect(Collectors.joining(", "));
     }
 
-    /** A value as a header can carry it: what is not ASCII becomes an encoded word (RFC 2047). */
+    /**
+ * Returns the value in header-safe form, as an RFC 2047 encoded word unless it is printable ASCII.
+ */
     public static String printable(String value) {
         return value.chars().allMatch(c -> c >= 0x20 && c < 0x7f)
                 ? value

@@ -4,12 +4,15 @@ import io.cyxcloud.events.value.VersionName;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
-/** The rules for names of buckets, keys and versions. */
+/**
+ * Validates bucket names, object keys and version ids.
+ */
 public final class ObjectNames {
-    /** In UTF-8. */
+    /**
+ * Maximum key length in UTF-8 bytes.
+ */
     public static final int KEY_BYTES_MAX = 1024;
 
-    /** The version of an object in a bucket that was never versioned. */
     private static final Pattern BUCKET = Pattern.compile("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
 
     private static final Pattern IPV4 = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}");
@@ -19,7 +22,9 @@ public final class ObjectNames {
 
     private ObjectNames() {}
 
-    /** The general purpose bucket naming rules. */
+    /**
+ * Returns whether the name follows S3's naming rules for general purpose buckets.
+ */
     public static boolean isBucketName(String name) {
         return BUCKET.matcher(name).matches()
                 && !name.contains("..")
@@ -28,10 +33,9 @@ public final class ObjectNames {
     }
 
     /**
-     * Refuses what no bucket can be called.
-     *
-     * @throws S3Exception InvalidBucketName
-     */
+ * Validates a bucket name.
+ * @throws S3Exception InvalidBucketName
+ */
     public static void checkBucket(String name) {
         if (!isBucketName(name)) {
             throw S3Error.INVALID_BUCKET_NAME.failure().with("BucketName", name);
@@ -39,10 +43,9 @@ public final class ObjectNames {
     }
 
     /**
-     * Refuses what no object can be called.
-     *
-     * @throws S3Exception KeyTooLongError
-     */
+ * Validates an object key.
+ * @throws S3Exception KeyTooLongError
+ */
     public static void checkKey(String key) {
         int size = key.getBytes(StandardCharsets.UTF_8).length;
         if (size > KEY_BYTES_MAX) {
@@ -54,10 +57,9 @@ public final class ObjectNames {
     }
 
     /**
-     * Reads a version id.
-     *
-     * @throws S3Exception InvalidArgument
-     */
+ * Parses a version id.
+ * @throws S3Exception InvalidArgument
+ */
     public static VersionName version(String version) {
         try {
             return VersionName.parse(version);

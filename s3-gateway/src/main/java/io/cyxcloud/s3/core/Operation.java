@@ -2,7 +2,9 @@ package io.cyxcloud.s3.core;
 
 import java.util.Locale;
 
-/** What a request asks for. */
+/**
+ * The gateway operation that handles a request.
+ */
 public enum Operation {
     LIST_BUCKETS,
     CREATE_BUCKET,
@@ -10,44 +12,76 @@ public enum Operation {
     DELETE_BUCKET,
     GET_BUCKET_LOCATION,
     GET_BUCKET_ACL,
-    /** The method says what: get or put. */
+    /**
+ * Serves GET and PUT.
+ */
     BUCKET_VERSIONING,
-    /** The method says what: get, put or delete. */
+    /**
+ * Serves GET, PUT and DELETE.
+ */
     BUCKET_TAGGING,
-    /** The method says what: get or put. */
+    /**
+ * Serves GET and PUT.
+ */
     OBJECT_LOCK_CONFIGURATION,
-    /** The method says what: get, put or delete. */
+    /**
+ * Serves GET, PUT and DELETE.
+ */
     BUCKET_CORS,
-    /** The method says what: get, put or delete. */
+    /**
+ * Serves GET, PUT and DELETE.
+ */
     BUCKET_LIFECYCLE,
-    /** The method says what: get, put or delete. */
+    /**
+ * Serves GET, PUT and DELETE.
+ */
     BUCKET_ENCRYPTION,
-    /** The method says what: get, put or delete. */
+    /**
+ * Serves GET, PUT and DELETE.
+ */
     PUBLIC_ACCESS_BLOCK,
-    /** The method says what: get, put or delete. */
+    /**
+ * Serves GET, PUT and DELETE.
+ */
     OWNERSHIP_CONTROLS,
     PUT_BUCKET_ACL,
-    /** The method says what: get, put or delete. */
+    /**
+ * Serves GET, PUT and DELETE.
+ */
     BUCKET_POLICY,
     GET_BUCKET_POLICY_STATUS,
-    /** The method says what: get or put. */
+    /**
+ * Serves GET and PUT.
+ */
     BUCKET_NOTIFICATION,
-    /** The method says what: get or put. */
+    /**
+ * Serves GET and PUT.
+ */
     BUCKET_LOGGING,
-    /** The method says what: get, put or delete. */
+    /**
+ * Serves GET, PUT and DELETE.
+ */
     BUCKET_WEBSITE,
-    /** The method says what: get, put or delete; without an id, list. */
+    /**
+ * Serves GET, PUT and DELETE. A GET without an id lists the configurations.
+ */
     BUCKET_INVENTORY,
-    /** A setting that no bucket has here: replication and so on. */
+    /**
+ * Reads a setting that cannot be enabled here, such as replication.
+ */
     GET_BUCKET_SETTING,
-    /** What is said of such a setting may be that it is off: request payment and acceleration. */
+    /**
+ * Writes request payment or acceleration, which can only be set to off.
+ */
     PUT_BUCKET_SETTING,
     LIST_OBJECTS,
     LIST_OBJECTS_V2,
     LIST_OBJECT_VERSIONS,
     LIST_MULTIPART_UPLOADS,
     DELETE_OBJECTS,
-    /** An upload by a form: a PutObject once the form is read. */
+    /**
+ * A form upload, which is handled as PutObject once its fields are read.
+ */
     POST_OBJECT,
     PUT_OBJECT,
     COPY_OBJECT,
@@ -57,11 +91,17 @@ public enum Operation {
     GET_OBJECT_ACL,
     PUT_OBJECT_ACL,
     GET_OBJECT_ATTRIBUTES,
-    /** The method says what: get, put or delete. */
+    /**
+ * Serves GET, PUT and DELETE.
+ */
     OBJECT_TAGGING,
-    /** The method says what: get or put. */
+    /**
+ * Serves GET and PUT.
+ */
     OBJECT_RETENTION,
-    /** The method says what: get or put. */
+    /**
+ * Serves GET and PUT.
+ */
     OBJECT_LEGAL_HOLD,
     CREATE_MULTIPART_UPLOAD,
     UPLOAD_PART,
@@ -72,7 +112,9 @@ public enum Operation {
 
     private final String text = name().toLowerCase(Locale.ROOT);
 
-    /** In access records and metrics: {@code put_object}. */
+    /**
+ * Returns the name used in access records and metrics, such as {@code put_object}.
+ */
     public String text() {
         return text;
     }

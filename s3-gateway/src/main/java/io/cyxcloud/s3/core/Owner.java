@@ -1,4 +1,6 @@
 package io.cyxcloud.s3.core;
 
-/** Whom a bucket belongs to, as answers name it. */
+/**
+ * The owner of a bucket or object, as shown in responses.
+ */
 public record Owner(String id, String displayName) {}

@@ -6,10 +6,14 @@ import org.jspecify.annotations.Nullable;
 public sealed interface PayloadMode {
     String UNSIGNED = "UNSIGNED-PAYLOAD";
 
-    /** The value that goes into the canonical request. */
+    /**
+ * Returns the value used in the canonical request.
+ */
     String headerValue();
 
-    /** The body is not covered. */
+    /**
+ * The signature does not cover the body.
+ */
     record Unsigned() implements PayloadMode {
         @Override
         public String headerValue() {
@@ -17,7 +21,9 @@ public sealed interface PayloadMode {
         }
     }
 
-    /** The whole body has this hash, in hex. */
+    /**
+ * The body must have this SHA-256, in hex.
+ */
     record Sha256(String hex) implements PayloadMode {
         @Override
         public String headerValue() {
@@ -25,7 +31,9 @@ public sealed interface PayloadMode {
         }
     }
 
-    /** The body is framed by aws-chunked. */
+    /**
+ * The body uses aws-chunked framing.
+ */
     enum Streaming implements PayloadMode {
         SIGNED("STREAMING-AWS4-HMAC-SHA256-PAYLOAD", true, false),
         SIGNED_TRAILER("STREAMING-AWS4-HMAC-SHA256-PAYLOAD-TRAILER", true, true),
@@ -46,12 +54,16 @@ public sealed interface PayloadMode {
             return headerValue;
         }
 
-        /** Each chunk carries a signature, chained to the one before. */
+        /**
+ * Returns whether each chunk carries a signature chained to the previous one.
+ */
         public boolean signed() {
             return signed;
         }
 
-        /** Headers follow the last chunk. */
+        /**
+ * Returns whether trailing headers follow the last chunk.
+ */
         public boolean trailer() {
             return trailer;
         }

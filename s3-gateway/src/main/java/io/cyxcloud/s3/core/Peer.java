@@ -1,13 +1,14 @@
 package io.cyxcloud.s3.core;
 
 /**
- * Where a request came from, as the connection says.
- *
- * @param address in numbers; empty when it is not known
- * @param secure whether it came over TLS
+ * The remote end of a request's connection.
+ * @param address the numeric IP address; empty if unknown
+ * @param secure whether the connection uses TLS
  */
 public record Peer(String address, boolean secure) {
-    /** Whether nobody on a network can read what it sends: it uses TLS, or is on this machine. */
+    /**
+ * Returns whether the connection is safe from eavesdropping, because it uses TLS or loopback.
+ */
     public boolean isPrivate() {
         return secure
                 || address.startsWith("127.")

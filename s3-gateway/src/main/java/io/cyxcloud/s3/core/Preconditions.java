@@ -3,9 +3,13 @@ package io.cyxcloud.s3.core;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Conditional requests (RFC 9110, 13), with S3's precedence. */
+/**
+ * Evaluates conditional requests (RFC 9110, 13) with S3's precedence rules.
+ */
 public final class Preconditions {
-    /** What the headers make of a request. */
+    /**
+ * The result of evaluating the conditions.
+ */
     public enum Outcome {
         PROCEED,
         NOT_MODIFIED,
@@ -15,12 +19,11 @@ public final class Preconditions {
     private Preconditions() {}
 
     /**
-     * Judges If-Match, If-Unmodified-Since, If-None-Match and If-Modified-Since.
-     *
-     * @param prefix before each header's name: empty, or {@code x-amz-copy-source-}
-     * @param etag of the object, without quotes
-     * @param nowMs a date in the future is no condition
-     */
+ * Evaluates If-Match, If-Unmodified-Since, If-None-Match and If-Modified-Since.
+ * @param prefix prefix of each header name: empty or {@code x-amz-copy-source-}
+ * @param etag the object's ETag, without quotes
+ * @param nowMs the current time; an If-Modified-Since date after it is ignored
+ */
     public static Outcome judge(
             Headers headers, String prefix, String etag, long modifiedMs, long nowMs) {
         long modifiedSeconds = Math.floorDiv(modifiedMs, 1000L);
@@ -48,12 +51,10 @@ public final class Preconditions {
     }
 
     /**
-     * Evaluates If-Range (RFC 9110, 13.1.5): whether the Range header applies. It does if there is
-     * no If-Range, or if its value is this ETag (strong comparison) or exactly this Last-Modified.
-     *
-     * @param etag of the object, without quotes
-     * @param modifiedMs Unix ms
-     */
+ * Evaluates If-Range (RFC 9110, 13.1.5). The Range header applies if there is no If-Range, or if its value is this ETag (strong comparison) or exactly this Last-Modified.
+ * @param etag the object's ETag, without quotes
+ * @param modifiedMs Unix ms
+ */
     public static boolean rangeApplies(Headers headers, String etag, long modifiedMs) {
         String validator = headers.first("if-range");
         if (validator == null) {
@@ -65,13 +66,17 @@ public final class Preconditions {
                 : Math.floorDiv(dateMs, 1000L) == Math.floorDiv(modifiedMs, 1000L);
     }
 
-    /** Whether a list of entity tags, or the star, names this one. */
+    /**
+ * Returns whether a list of entity tags contains this one or is {@code *}.
+ */
     public static boolean matches(String list, String etag) {
         return list.equals("*")
                 || Arrays.stream(list.split(",", -1)).anyMatch(tag -> unquote(tag).equals(etag));
     }
 
-    /** An entity tag without blanks, weakness and quotes. */
+    /**
+ * Strips white space, the weak prefix and quotes from an entity tag.
+ */
     public static String unquote(String tag) {
         String bare = tag.strip();
         bare = bare.startsWith("W/") ? bare.substring(2) : bare;

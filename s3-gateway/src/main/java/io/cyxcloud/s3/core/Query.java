@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
  * The parsed query string: decoded names and values in the order sent. Names are case-sensitive.
  */
 public record Query(List<Parameter> parameters) {
-    /** More are refused. */
+    /**
+ * Requests with more parameters are rejected.
+ */
     public static final int PARAMETERS_MAX = 256;
 
     /** One parameter; without "=" the value is empty. */
@@ -22,10 +24,9 @@ public record Query(List<Parameter> parameters) {
     }
 
     /**
-     * Parses what follows the question mark; null and empty are no parameters.
-     *
-     * @throws S3Exception InvalidURI
-     */
+ * Parses a raw query string. Null or empty input has no parameters.
+ * @throws S3Exception InvalidURI
+ */
     public static Query parse(@Nullable String raw) {
         List<Parameter> out = new ArrayList<>();
         if (raw != null) {
@@ -54,7 +55,9 @@ public record Query(List<Parameter> parameters) {
                         UriCodec.decodeQuery(raw.substring(eq + 1)));
     }
 
-    /** The first value of a name, or null. */
+    /**
+ * Returns the parameter's first value, or null if it is absent.
+ */
     public @Nullable String first(String name) {
         for (Parameter parameter : parameters) {
             if (parameter.name().equals(name)) {
@@ -68,7 +71,9 @@ public record Query(List<Parameter> parameters) {
         return first(name) != null;
     }
 
-    /** SigV4's canonical query string of the parameters kept. */
+    /**
+ * Returns SigV4's canonical query string for the parameters that the predicate accepts.
+ */
     public String canonical(Predicate<String> nameKept) {
         return parameters.stream()
                 .filter(p -> nameKept.test(p.name()))

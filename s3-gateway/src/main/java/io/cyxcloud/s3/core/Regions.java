@@ -5,11 +5,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Where buckets can be.
- *
- * @param own of the endpoint, and of buckets without a location constraint; it has all datacenters
- *     unless some are named
- * @param datacenters those of each region
+ * The regions in which buckets can be located.
+ * @param own the endpoint's region, also used for buckets without a location constraint; it spans all datacenters unless some are listed
+ * @param datacenters the datacenters of each region
  */
 public record Regions(String own, Map<String, List<String>> datacenters) {
     public Regions {
@@ -23,7 +21,9 @@ public record Regions(String own, Map<String, List<String>> datacenters) {
         });
     }
 
-    /** No others than the endpoint's. */
+    /**
+ * Returns a configuration with only the endpoint's region.
+ */
     public static Regions of(String own) {
         return new Regions(own, Map.of());
     }
@@ -40,26 +40,22 @@ public record Regions(String own, Map<String, List<String>> datacenters) {
     }
 
     /**
-     * The region of a bucket.
-     *
-     * @param constraint its location constraint, or nothing
-     */
+ * Returns a bucket's region.
+ * @param constraint the bucket's location constraint, or an empty string
+ */
     public String named(String constraint) {
         return constraint.isEmpty() ? own : constraint;
     }
 
     /**
-     * The class as it is for a bucket: its shards may be in the region's datacenters only.
-     *
-     * @throws S3Exception when it is not known which these are
-     */
+ * Restricts a storage class to the datacenters of a bucket's region.
+ * @throws S3Exception ServiceUnavailable if the region is not configured
+ */
     public StorageClass bind(StorageClass rules, String constraint) {
         String region = named(constraint);
         if (!has(region)) {
             throw S3Error.SERVICE_UNAVAILABLE.failure(
-                    "This endpoint does not know the datacenters of the bucket's region, %s: name"
-                                    .formatted(region)
-                            + " them in cluster.regions");
+                    "This endpoint does not know the datacenters of the bucket's region, %s.".formatted(region) + " Add them to cluster.regions.");
         }
         return rules.within(datacenters.getOrDefault(region, List.of()));
     }

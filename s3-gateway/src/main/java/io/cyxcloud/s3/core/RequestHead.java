@@ -1,12 +1,13 @@
 package io.cyxcloud.s3.core;
 
 /**
- * A request without its body.
- *
- * @param rawPath as it was sent, from the first slash to the question mark
+ * The request line and headers of a request.
+ * @param rawPath the path as sent, without the query string
  */
 public record RequestHead(String method, String rawPath, Query query, Headers headers) {
-    /** Splits a request target at the question mark. */
+    /**
+ * Splits a request target into its path and query.
+ */
     public static RequestHead of(String method, String target, Headers headers) {
         int mark = target.indexOf('?');
         String path = mark < 0 ? target : target.substring(0, mark);
@@ -14,7 +15,9 @@ public record RequestHead(String method, String rawPath, Query query, Headers he
                 method, path, Query.parse(mark < 0 ? null : target.substring(mark + 1)), headers);
     }
 
-    /** The path, decoded. */
+    /**
+ * Returns the decoded path.
+ */
     public String path() {
         return UriCodec.decode(rawPath);
     }

@@ -5,12 +5,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How many requests each access key may send in a second, all of them at once if it likes. Of a key
- * it is known by when its requests would be through at an even pace (the generic cell rate
- * algorithm). Thread-safe.
+ * Limits the requests per second of each access key, with a burst of one second's worth. It uses the generic cell rate algorithm, which stores one theoretical arrival time per key. Thread-safe.
  */
 public final class RequestRates {
-    /** Those that sent nothing for longest are forgotten beyond it, and begin anew. */
+    /**
+ * Beyond this many keys, the least recently used are evicted and start afresh.
+ */
     private static final int KEYS_MAX = 10_000;
 
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
@@ -20,18 +20,18 @@ public final class RequestRates {
             BoundedMaps.lru(KEYS_MAX);
 
     /**
-     * @param perSecondMax of each key; 0 for as many as it likes
-     */
+ * Creates a limiter.
+ * @param perSecondMax limit per key; 0 for no limit
+ */
     public RequestRates(int perSecondMax) {
         this.paceNs = perSecondMax == 0 ? 0 : SECOND_NS / perSecondMax;
     }
 
     /**
-     * A key sends a request; one that is refused does not count.
-     *
-     * @param nowNs of {@link System#nanoTime}
-     * @throws S3Exception SlowDown
-     */
+ * Admits a request. Rejected requests do not count against the limit.
+ * @param nowNs from {@link System#nanoTime}
+ * @throws S3Exception SlowDown
+ */
     public void admit(String accessKey, long nowNs) {
         if (paceNs == 0) {
             return;

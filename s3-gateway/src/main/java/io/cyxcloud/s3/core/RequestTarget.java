@@ -2,7 +2,9 @@ package io.cyxcloud.s3.core;
 
 import java.util.regex.Pattern;
 
-/** A request's path and query as they may be kept: whoever reads them cannot send them again. */
+/**
+ * Sanitizes a request's path and query for logging, so that a logged request cannot be replayed.
+ */
 public final class RequestTarget {
     private static final int CHARS_MAX = 1_024;
     private static final String CUT = "...[truncated]";
@@ -13,14 +15,18 @@ public final class RequestTarget {
 
     private RequestTarget() {}
 
-    /** Without signatures and tokens, and shortened to 1,024 characters. */
+    /**
+ * Redacts signatures, tokens and customer keys, and truncates the result to 1,024 characters.
+ */
     public static String kept(String target) {
         String kept =
                 target.indexOf('?') < 0 ? target : SECRETS.matcher(target).replaceAll("$1...");
         return shortened(kept, CHARS_MAX);
     }
 
-    /** Text of at most {@code charsMax} characters for the access log; a cut is marked. */
+    /**
+ * Truncates text to {@code charsMax} characters for the access log, and marks the truncation.
+ */
     public static String shortened(String text, int charsMax) {
         return text.length() <= charsMax ? text : text.substring(0, charsMax - CUT.length()) + CUT;
     }

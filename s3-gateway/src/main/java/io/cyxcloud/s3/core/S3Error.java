@@ -1,6 +1,8 @@
 package io.cyxcloud.s3.core;
 
-/** The errors this gateway answers: S3's code, its HTTP status and its usual message. */
+/**
+ * The errors that this gateway returns, each with its S3 code, HTTP status and default message.
+ */
 public enum S3Error {
     ACCESS_CONTROL_LIST_NOT_SUPPORTED(
             "AccessControlListNotSupported", 400, "The bucket does not allow ACLs"),
@@ -191,8 +193,10 @@ public enum S3Error {
             "PreconditionFailed",
             412,
             "At least one of the pre-conditions you specified did not hold"),
-    /** Not of S3's own codes: Ceph's, which clients know. */
-    QUOTA_EXCEEDED("QuotaExceeded", 403, "The quota does not allow it."),
+    /**
+ * Not an AWS code. It is Ceph's, which clients recognize.
+ */
+    QUOTA_EXCEEDED("QuotaExceeded", 403, "The request would exceed the quota."),
     REQUEST_HEADER_SECTION_TOO_LARGE(
             "RequestHeaderSectionTooLarge",
             400,
@@ -240,7 +244,9 @@ public enum S3Error {
         this.message = message;
     }
 
-    /** S3's code, as it stands in the error document. */
+    /**
+ * Returns the S3 code used in the error document.
+ */
     public String code() {
         return code;
     }
@@ -249,12 +255,16 @@ public enum S3Error {
         return status;
     }
 
-    /** The message when there is nothing more precise to say. */
+    /**
+ * Returns the default message.
+ */
     public String message() {
         return message;
     }
 
-    /** This error with its usual message. */
+    /**
+ * Returns an exception with the default message.
+ */
     public S3Exception failure() {
         return new S3Exception(this, message);
     }

@@ -4,8 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A request is refused; the exception is the whole answer. Made without a stack trace: it is
- * control flow for what a client did, not a fault.
+ * Rejects a request, and carries everything needed for the error response. It has no stack trace, because it is control flow for client errors and not an invariant violation.
  */
 public final class S3Exception extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -29,14 +28,18 @@ public final class S3Exception extends RuntimeException {
         this.headers = headers;
     }
 
-    /** The same with one more element in the error document. */
+    /**
+ * Returns a copy with one more element in the error document.
+ */
     public S3Exception with(String element, String value) {
         Map<String, String> more = new LinkedHashMap<>(details);
         more.put(element, value);
         return new S3Exception(error, text(), more, headers);
     }
 
-    /** The same with headers for its answer. */
+    /**
+ * Returns a copy with the given response headers.
+ */
     public S3Exception withHeaders(Map<String, String> more) {
         return new S3Exception(error, text(), details, Map.copyOf(more));
     }
@@ -50,12 +53,16 @@ public final class S3Exception extends RuntimeException {
         return message == null ? error.message() : message;
     }
 
-    /** Headers of the answer, beside the usual ones. */
+    /**
+ * Returns the additional response headers.
+ */
     public Map<String, String> headers() {
         return headers;
     }
 
-    /** Further elements of the error document, in order. */
+    /**
+ * Returns the additional elements of the error document, in order.
+ */
     public Map<String, String> details() {
         return details;
     }

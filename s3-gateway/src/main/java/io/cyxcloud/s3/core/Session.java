@@ -1,19 +1,19 @@
 package io.cyxcloud.s3.core;
 
 /**
- * What a temporary access key stands for.
- *
- * @param role empty where it stands for the user itself
- * @param name of the session, as the client chose it
- * @param sourceKey the lasting access key that it comes from, without which it is worth nothing;
- *     empty for a role that was assumed with a token of an issuer
+ * The session behind a temporary access key.
+ * @param role the assumed role; empty for a session of the user itself
+ * @param name the session name that the client chose
+ * @param sourceKey the long-term access key that created the session and must remain valid; empty for a role assumed with a web identity token
  */
 public record Session(String role, String name, String sourceKey) {
     public boolean hasRole() {
         return !role.isEmpty();
     }
 
-    /** Whether it comes from a lasting access key. */
+    /**
+ * Returns whether the session was created with a long-term access key.
+ */
     public boolean hasSource() {
         return !sourceKey.isEmpty();
     }

@@ -6,31 +6,35 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies AWS Signature Version 4, in the Authorization header and in presigned URLs.
- *
- * @param regions scopes must name one of them
+ * @param regions the regions that a credential scope may name
  */
 public record SigV4(Regions regions) {
     public static final String ALGORITHM = "AWS4-HMAC-SHA256";
 
-    /** How far a client's clock may be off, either way. */
+    /**
+ * Maximum clock skew of a client, in either direction.
+ */
     public static final long SKEW_MS_MAX = 15 * 60 * 1000L;
 
-    /** A presigned URL lives for a week at most. */
+    /**
+ * A presigned URL is valid for at most a week.
+ */
     public static final long EXPIRES_SECONDS_MAX = 7 * 24 * 3600L;
 
     private static final String SERVICE = "s3";
 
-    /** Of requests whose body is a form; they have no regions, whatever a client signs for. */
+    /**
+ * Services whose requests have a form body. They are global, so the signed region is ignored.
+ */
     private static final Set<String> FORM_SERVICES = Set.of("iam", "sts");
 
     private static final String CONTENT_SHA256 = "x-amz-content-sha256";
 
     /**
-     * A request whose signature holds.
-     *
-     * @param payload how the body is covered: the caller must still check it
-     * @param signature the seed of the chunk signatures
-     */
+ * A request with a valid signature.
+ * @param payload how the body is signed; the caller must still verify the body
+ * @param signature the seed of the chunk signatures
+ */
     public record Verified(
             Credential credential,
             PayloadMode payload,
@@ -40,7 +44,9 @@ public record SigV4(Regions regions) {
             String signature)
             implements Authentication {}
 
-    /** What makes a request one that claims to be signed, in whichever way. */
+    /**
+ * Query parameters that mark a request as signed, by any signature version.
+ */
     private static final List<String> SIGNATURE_PARAMETERS =
             List.of(
                     "X-Amz-Algorithm",
@@ -50,11 +56,10 @@ public record SigV4(Regions regions) {
                     "Signature");
 
     /**
-     * Says whom a request is from: nobody in particular, when nothing in it claims a signature.
-     *
-     * @param nowMs the time here, Unix ms
-     * @throws S3Exception what is wrong with the signature
-     */
+ * Authenticates a request. A request without any signature fields is anonymous.
+ * @param nowMs the server time, Unix ms
+ * @throws S3Exception if the signature is invalid
+ */
     public Authentication authenticate(RequestHead head, Credentials credentials, long nowMs) {
         boolean claimed =
                 authorization(head) != null
@@ -65,12 +70,10 @@ public record SigV4(Regions regions) {
     }
 
     /**
-     * Verifies a request.
-     *
-     * @param nowMs the time here, Unix ms
-     * @throws S3Exception AccessDenied for an anonymous request, or what is wrong with the
-     *     signature
-     */
+ * Verifies a request's signature.
+ * @param nowMs the server time, Unix ms
+ * @throws S3Exception if the signature is invalid; AccessDenied for an anonymous request
+ */
     public Verified verify(RequestHead head, Credentials credentials, long nowMs) {
         String authorization = authorization(head);
         boolean presigned = head.query().has("X-Amz-Algorithm");
@@ -102,20 +105,20 @@ public record SigV4(Regions regions) {
         return new Verified(credential, payload, key, claim.scope(), amzDate, claim.signature());
     }
 
-    /** Null as well when the header has nothing in it. */
+    /**
+ * Returns the Authorization header, or null if it is absent or blank.
+ */
     private static @Nullable String authorization(RequestHead head) {
         String header = head.headers().first("authorization");
         return header == null || header.isBlank() ? null : header;
     }
 
     /**
-     * Verifies a request of IAM or STS, whose signature covers its body.
-     *
-     * @param nowMs the time here, Unix ms
-     * @return whom it is from
-     * @throws S3Exception AccessDenied for an anonymous request, or what is wrong with the
-     *     signature
-     */
+ * Verifies an IAM or STS request, whose signature covers its body.
+ * @param nowMs the server time, Unix ms
+ * @return the sender's credential
+ * @throws S3Exception if the signature is invalid; AccessDenied for an anonymous request
+ */
     public Credential verifyForm(
             RequestHead head, byte[] form, Credentials credentials, long nowMs) {
         String authorization = authorization(head);
@@ -176,7 +179,9 @@ public record SigV4(Regions regions) {
         return value == null ? PayloadMode.UNSIGNED : value;
     }
 
-    /** {@code yyyyMMdd'T'HHmmss'Z'} from x-amz-date, or from Date. */
+    /**
+ * Returns the request time as {@code yyyyMMdd'T'HHmmss'Z'}, from x-amz-date or else Date.
+ */
     private static String date(RequestHead head) {
         String amzDate = head.headers().first("x-amz-date");
         if (amzDate != null) {
@@ -276,12 +281,14 @@ public record SigV4(Regions regions) {
         return name.equals("host") || name.startsWith("x-amz-") || name.startsWith("x-cyx-");
     }
 
-    /** Host and every header that changes what is done must be covered. */
+    /**
+ * Requires that Host and all x-amz-* and x-cyx-* headers are signed.
+ */
     private static void checkSignedHeaders(Headers headers, Claim claim) {
         List<String> missing =
                 headers.names().stream()
                         .filter(SigV4::isHeeded)
-                        // its value is in the canonical request anyway
+                        // this header's value is part of the canonical request anyway
                         .filter(name -> !(claim.presigned() && name.equals(CONTENT_SHA256)))
                         .filter(name -> !claim.signedHeaders().contains(name))
                         .toList();

@@ -1,6 +1,8 @@
 package io.cyxcloud.s3.core;
 
-/** A key derived for one scope. Never printed. */
+/**
+ * A SigV4 signing key derived for one scope. The key is never printed.
+ */
 public final class SigningKey {
     private final byte[] key;
 
@@ -8,7 +10,9 @@ public final class SigningKey {
         this.key = key;
     }
 
-    /** In hex. */
+    /**
+ * Returns the signature in hex.
+ */
     public String sign(String stringToSign) {
         return Hashes.hex(Hashes.hmacSha256(key, stringToSign));
     }

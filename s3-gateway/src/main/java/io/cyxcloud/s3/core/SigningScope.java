@@ -14,7 +14,9 @@ public record SigningScope(String date, String region, String service) {
         return date + "/" + region + "/" + service + "/" + TERMINATOR;
     }
 
-    /** The derived key: four HMACs. */
+    /**
+ * Derives the signing key through SigV4's chain of four HMACs.
+ */
     public SigningKey key(String secretKey) {
         byte[] seed = ("AWS4" + secretKey).getBytes(StandardCharsets.UTF_8);
         byte[] dated = Hashes.hmacSha256(seed, date);

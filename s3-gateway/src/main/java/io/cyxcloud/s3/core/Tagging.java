@@ -4,7 +4,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Tags: as a document, and as a header in the form of a query string. */
+/**
+ * Parses and formats tags, as an XML document or as a query-encoded header.
+ */
 public final class Tagging {
     public static final int OBJECT_TAGS_MAX = 10;
     public static final int BUCKET_TAGS_MAX = 50;
@@ -15,10 +17,9 @@ public final class Tagging {
     private Tagging() {}
 
     /**
-     * Reads a Tagging document.
-     *
-     * @throws S3Exception MalformedXML, InvalidTag
-     */
+ * Parses a Tagging document.
+ * @throws S3Exception MalformedXML, InvalidTag
+ */
     public static Map<String, String> parse(byte[] document, int tagsMax) {
         XmlElement set = XmlElement.parse(document, "Tagging").child("TagSet");
         if (set == null) {
@@ -28,10 +29,9 @@ public final class Tagging {
     }
 
     /**
-     * Reads the Tag children of an element.
-     *
-     * @throws S3Exception MalformedXML, InvalidTag
-     */
+ * Parses the Tag children of an element.
+ * @throws S3Exception MalformedXML, InvalidTag
+ */
     public static Map<String, String> parse(XmlElement set, int tagsMax) {
         Map<String, String> tags = new TreeMap<>();
         for (XmlElement tag : set.all("Tag")) {
@@ -46,10 +46,9 @@ public final class Tagging {
     }
 
     /**
-     * Reads x-amz-tagging; empty without one.
-     *
-     * @throws S3Exception InvalidTag
-     */
+ * Parses x-amz-tagging. Returns an empty map if the header is absent.
+ * @throws S3Exception InvalidTag
+ */
     public static Map<String, String> ofHeader(Headers headers) {
         String header = headers.first("x-amz-tagging");
         Map<String, String> tags = new TreeMap<>();
@@ -61,7 +60,9 @@ public final class Tagging {
         return checked(tags, OBJECT_TAGS_MAX);
     }
 
-    /** The document of GetObjectTagging and GetBucketTagging. */
+    /**
+ * Returns the response document of GetObjectTagging and GetBucketTagging.
+ */
     public static String document(Map<String, String> tags) {
         XmlWriter xml = XmlWriter.document("Tagging").open("TagSet");
         new TreeMap<>(tags)

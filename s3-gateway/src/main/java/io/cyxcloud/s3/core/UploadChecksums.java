@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What headers say of the checksum of an object that is uploaded in parts. */
+/**
+ * Parses the checksum headers of multipart uploads.
+ */
 public final class UploadChecksums {
     private static final String ALGORITHM = "x-amz-checksum-algorithm";
     private static final String TYPE = "x-amz-checksum-type";
@@ -14,10 +16,9 @@ public final class UploadChecksums {
     private UploadChecksums() {}
 
     /**
-     * What CreateMultipartUpload asks for; null when it asks for none.
-     *
-     * @throws S3Exception InvalidRequest
-     */
+ * Returns the checksum that CreateMultipartUpload requests, or null if there is none.
+ * @throws S3Exception InvalidRequest
+ */
     public static @Nullable UploadChecksum asked(Headers headers) {
         String name = headers.first(ALGORITHM);
         ChecksumType type = type(headers);
@@ -63,17 +64,18 @@ public final class UploadChecksums {
         throw S3Error.INVALID_REQUEST.failure("Value for x-amz-checksum-type header is invalid.");
     }
 
-    /** Whether CompleteMultipartUpload says anything of the object's checksum. */
+    /**
+ * Returns whether CompleteMultipartUpload has any header about the object's checksum.
+ */
     public static boolean areMentioned(Headers headers) {
         return headers.has(TYPE) || !given(headers).isEmpty();
     }
 
     /**
-     * The checksum in Base64 that CompleteMultipartUpload expects; null when it does not say.
-     *
-     * @param rule what the upload was created with
-     * @throws S3Exception InvalidRequest
-     */
+ * Returns the Base64 checksum that CompleteMultipartUpload expects, or null if it sends none.
+ * @param rule the checksum that the upload was created with
+ * @throws S3Exception InvalidRequest
+ */
     public static @Nullable String expected(Headers headers, @Nullable UploadChecksum rule) {
         ChecksumType type = type(headers);
         if (type != null && (rule == null || rule.type() != type)) {
@@ -110,10 +112,9 @@ public final class UploadChecksums {
     }
 
     /**
-     * A part, or the object, has the checksum that the upload was created with.
-     *
-     * @throws S3Exception InvalidRequest
-     */
+ * Checks that a part or the object uses the algorithm that the upload was created with.
+ * @throws S3Exception InvalidRequest
+ */
     public static void checkAlgorithm(ChecksumAlgorithm actual, @Nullable UploadChecksum rule) {
         if (rule == null || !rule.algorithm().equals(actual.name())) {
             throw S3Error.INVALID_REQUEST.failure(

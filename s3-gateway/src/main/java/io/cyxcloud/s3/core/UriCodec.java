@@ -5,18 +5,24 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 
-/** Percent-encoding as S3 does it: UTF-8, upper-case hex, {@code A-Za-z0-9-._~} left alone. */
+/**
+ * S3's percent-encoding: UTF-8, upper-case hex, and {@code A-Za-z0-9-._~} unescaped.
+ */
 public final class UriCodec {
     private static final String HEX = "0123456789ABCDEF";
 
     private UriCodec() {}
 
-    /** For a query name or value: the slash is encoded too. */
+    /**
+ * Encodes a query name or value, including slashes.
+ */
     public static String encode(String text) {
         return encode(text, false);
     }
 
-    /** For a path: the slash stays. */
+    /**
+ * Encodes a path, keeping slashes.
+ */
     public static String encodePath(String text) {
         return encode(text, true);
     }
@@ -45,15 +51,16 @@ public final class UriCodec {
     }
 
     /**
-     * Decodes percent-encoding; characters that should have been encoded are taken as they are.
-     *
-     * @throws S3Exception InvalidURI when an escape is broken or the bytes are not UTF-8
-     */
+ * Decodes percent-encoding. Characters that should have been escaped are accepted unchanged.
+ * @throws S3Exception InvalidURI if an escape is malformed or the bytes are not UTF-8
+ */
     public static String decode(String text) {
         return decode(text, false);
     }
 
-    /** The same, and a plus is a blank, as in query strings. */
+    /**
+ * Decodes a query component, in which a plus is a space.
+ */
     public static String decodeQuery(String text) {
         return decode(text, true);
     }

@@ -10,9 +10,8 @@ import javax.xml.stream.XMLStreamReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An element of a small XML document; names without namespaces, attributes left out.
- *
- * @param text what is directly inside, all pieces joined
+ * An element of a small XML document. Namespaces and attributes are dropped.
+ * @param text the element's direct text content, concatenated
  */
 public record XmlElement(String name, String text, List<XmlElement> children) {
     public static final int DEPTH_MAX = 8;
@@ -23,11 +22,10 @@ public record XmlElement(String name, String text, List<XmlElement> children) {
     }
 
     /**
-     * Parses a document of a client. Document types and entities are refused.
-     *
-     * @param root the name its root must have
-     * @throws S3Exception MalformedXML
-     */
+ * Parses an untrusted document. DTDs and entities are rejected.
+ * @param root the required name of the root element
+ * @throws S3Exception MalformedXML
+ */
     public static XmlElement parse(byte[] document, String root) {
         try {
             XMLStreamReader reader =
@@ -46,7 +44,9 @@ public record XmlElement(String name, String text, List<XmlElement> children) {
         }
     }
 
-    /** The first child of this name, or null. */
+    /**
+ * Returns the first child with this name, or null.
+ */
     public @Nullable XmlElement child(String name) {
         for (XmlElement child : children) {
             if (child.name.equals(name)) {
@@ -60,7 +60,9 @@ public record XmlElement(String name, String text, List<XmlElement> children) {
         return children.stream().filter(child -> child.name.equals(name)).toList();
     }
 
-    /** The text of the first child of this name, or null. */
+    /**
+ * Returns the text of the first child with this name, or null.
+ */
     public @Nullable String childText(String name) {
         XmlElement child = child(name);
         return child == null ? null : child.text;
@@ -72,12 +74,14 @@ public record XmlElement(String name, String text, List<XmlElement> children) {
         factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
         factory.setProperty(XMLInputFactory.IS_COALESCING, true);
         factory.setXMLResolver((_, _, _, _) -> {
-            throw new XMLStreamException("external entities are refused");
+            throw new XMLStreamException("external entities are not allowed");
         });
         return factory;
     }
 
-    /** Recursive descent, bounded in depth and count. */
+    /**
+ * A recursive descent parser with limits on depth and element count.
+ */
     private static final class Parser {
         private final XMLStreamReader reader;
         private int elements;
@@ -92,7 +96,7 @@ public record XmlElement(String name, String text, List<XmlElement> children) {
                 if (event == XMLStreamConstants.START_ELEMENT) {
                     XmlElement root = element(1);
                     while (reader.hasNext()) {
-                        reader.next(); // what follows must be well-formed too
+                        reader.next(); // the rest of the document must also be well-formed
                     }
                     return root;
                 }

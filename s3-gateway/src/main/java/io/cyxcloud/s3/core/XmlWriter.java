@@ -4,8 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Writes S3's XML documents. Not a stream writer of the JDK: keys may hold characters that XML 1.0
- * has no room for, and S3 writes those as character references. One thread at a time.
+ * Writes S3's XML documents. The JDK's stream writer is unsuitable because keys may contain characters that XML 1.0 forbids, which S3 writes as character references. Not thread-safe.
  */
 public final class XmlWriter {
     public static final String NAMESPACE = "http://s3.amazonaws.com/doc/2006-03-01/";
@@ -17,24 +16,32 @@ public final class XmlWriter {
             new StringBuilder("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n");
     private final Deque<String> open = new ArrayDeque<>();
 
-    /** A document with S3's namespace on its root. */
+    /**
+ * Starts a document in S3's namespace.
+ */
     public static XmlWriter document(String root) {
         return document(root, NAMESPACE);
     }
 
-    /** A document of another service. */
+    /**
+ * Starts a document in another service's namespace.
+ */
     public static XmlWriter document(String root, String namespace) {
         return new XmlWriter().start(root, " xmlns=\"" + namespace + "\"");
     }
 
-    /** A document of one element. */
+    /**
+ * Returns a document with a single text element.
+ */
     public static String textDocument(String root, String text) {
         XmlWriter writer = document(root);
         writer.escape(text);
         return writer.finish();
     }
 
-    /** An error document, which has no namespace. */
+    /**
+ * Starts a document without a namespace, as used for errors.
+ */
     public static XmlWriter plainDocument(String root) {
         return new XmlWriter().open(root);
     }
@@ -43,7 +50,9 @@ public final class XmlWriter {
         return start(element, "");
     }
 
-    /** Opens an element with attributes, written as they are: constants of the caller. */
+    /**
+ * Opens an element. The attributes are not escaped, so they must be constants.
+ */
     XmlWriter start(String element, String attributes) {
         out.append('<').append(element).append(attributes).append('>');
         open.push(element);
@@ -69,12 +78,16 @@ public final class XmlWriter {
         return text(element, Boolean.toString(value));
     }
 
-    /** An owner or initiator: an id and a name. */
+    /**
+ * Writes an owner or initiator with its id and display name.
+ */
     public XmlWriter person(String element, String id, String displayName) {
         return open(element).text("ID", id).text("DisplayName", displayName).close();
     }
 
-    /** A grant to an owner. */
+    /**
+ * Writes a grant to a canonical user.
+ */
     public XmlWriter grant(String id, String displayName, String permission) {
         return open("Grant")
                 .start("Grantee", GRANTEE_TYPE.formatted("CanonicalUser"))
@@ -85,7 +98,9 @@ public final class XmlWriter {
                 .close();
     }
 
-    /** A grant to a group, by its address. */
+    /**
+ * Writes a grant to the group with this URI.
+ */
     public XmlWriter groupGrant(String address, String permission) {
         return open("Grant")
                 .start("Grantee", GRANTEE_TYPE.formatted("Group"))
@@ -95,7 +110,9 @@ public final class XmlWriter {
                 .close();
     }
 
-    /** Closes what is open and gives the document. */
+    /**
+ * Closes all open elements and returns the document.
+ */
     public String finish() {
         while (!open.isEmpty()) {
             close();

@@ -3,7 +3,9 @@ package io.cyxcloud.s3.handlers;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.value.UploadId;
 
-/** AbortMultipartUpload. */
+/**
+ * Handles AbortMultipartUpload.
+ */
 final class AbortMultipartUpload implements OperationHandler {
     @Override
     public Reply handle(S3Call call) {

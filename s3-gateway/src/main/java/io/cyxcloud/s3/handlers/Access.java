@@ -17,11 +17,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the sender of one request may do with buckets. The configuration's key may do everything,
- * whatever policies say. Thread-safe.
- *
- * @param nowMs the time of the request, Unix ms
- * @param staleOk whether the request may be answered from stale metadata
+ * Authorizes the sender of one request. The root key bypasses all policies. Thread-safe.
+ * @param nowMs the request time in Unix ms
+ * @param staleOk whether the request may be served from stale metadata
  */
 record Access(
         BucketPolicies policies,
@@ -30,17 +28,18 @@ record Access(
         Peer peer,
         long nowMs,
         boolean staleOk) {
-    /** Whether all of this is allowed in a bucket. */
+    /**
+ * Returns whether the sender has all required permissions in the bucket.
+ */
     boolean allows(BucketRow bucket, List<Need> needs) {
         Requester requester = requester();
         return requester == null || allows(bucket, requester, needs);
     }
 
     /**
-     * Whether the sender's own policies deny any of this.
-     *
-     * @param bucket {@code *} for what is about none in particular
-     */
+ * Returns whether the sender's identity policies explicitly deny any required permission.
+ * @param bucket the bucket name, or {@code *} if the operation has no bucket
+ */
     boolean denies(String bucket, List<Need> needs) {
         Requester requester = requester();
         return requester != null
@@ -50,12 +49,11 @@ record Access(
     }
 
     /**
-     * Whether what was to be judged once the object is found is allowed with it.
-     *
-     * @param list the object's own; null when it has none
-     * @param tags the object's
-     * @param past whether it is what the object was at a time; what may be stale counts as such
-     */
+ * Evaluates the permissions that were deferred until the object lookup.
+ * @param list the object's ACL, or null if it has none
+ * @param tags the object's tags
+ * @param past whether this is a past state of the object; stale reads are treated the same way
+ */
     boolean allowsOnceFound(
             BucketRow bucket,
             List<Need> needs,
@@ -78,12 +76,16 @@ record Access(
                                 past || staleOk));
     }
 
-    /** What access lists give in a bucket. */
+    /**
+ * Returns the bucket's ACL settings.
+ */
     BucketAcls acls(BucketRow bucket) {
         return policies.of(bucket).acls();
     }
 
-    /** Null for the configuration's key. */
+    /**
+ * Returns the requester, or null for the root key.
+ */
     private @Nullable Requester requester() {
         return switch (authentication) {
             case SigV4.Verified verified -> requester(verified.credential());
@@ -111,10 +113,10 @@ record Access(
             return true;
         }
         if (owner && !needs.isEmpty() && needs.stream().allMatch(n -> n.action().isOwners())) {
-            // also to mend a bucket's policy that says nothing any more
+            // skip the bucket policy, so that the owner can replace one that no longer parses
             return !denies(bucket.name(), needs);
         }
-        // an owner's stale policy is the owner's own; others could ask for one that let them in
+        // only the owner may use a stale policy; others could use one to regain revoked access
         BucketAccess access = owner && staleOk ? policies.stale(bucket) : policies.of(bucket);
         return access.allows(
                 owner,

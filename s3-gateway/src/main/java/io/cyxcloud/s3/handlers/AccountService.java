@@ -5,13 +5,14 @@ import io.cyxcloud.s3.core.Peer;
 import io.cyxcloud.s3.core.RequestHead;
 import java.io.IOException;
 
-/** Answers forms that are posted to the endpoint itself, where S3 has nothing. Thread-safe. */
+/**
+ * Handles forms posted to the service root, where S3 defines no operation. Thread-safe.
+ */
 public interface AccountService {
     /**
-     * Answers a request, also a refused one; blocks for as long as it takes.
-     *
-     * @param notes gets whom it is from
-     */
+ * Handles a request and returns its response, which may be an error response. Blocks until done.
+ * @param notes receives the caller's identity
+ */
     Reply answer(RequestHead head, RequestBody body, Peer peer, RequestNotes notes)
             throws IOException;
 }

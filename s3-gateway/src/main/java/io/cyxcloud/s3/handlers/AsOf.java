@@ -8,15 +8,15 @@ import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
 /**
- * The time that a read is about, when it is not the present: {@code x-cyx-as-of} or {@code ?asOf=},
- * a time of ISO 8601 with a zone, Unix ms, or {@code PARTITION@OFFSET}: the time at which the log
- * took that object command.
+ * Parses the timestamp of an as-of read from {@code x-cyx-as-of} or {@code ?asOf=}. The value is an ISO 8601 time with a zone, Unix ms, or {@code PARTITION@OFFSET}, which means the time at which that object command was appended to the log.
  */
 final class AsOf {
     static final String HEADER = "x-cyx-as-of";
     static final String PARAMETER = "asOf";
 
-    /** Nine and eighteen digits are an int and a long. */
+    /**
+ * Nine digits fit an int, and eighteen fit a long.
+ */
     private static final Pattern POSITION = Pattern.compile("[0-9]{1,9}@[0-9]{1,18}");
 
     private AsOf() {}
@@ -26,11 +26,9 @@ final class AsOf {
     }
 
     /**
-     * Unix ms; nothing for the present.
-     *
-     * @throws io.cyxcloud.s3.core.S3Exception InvalidArgument when it is no time, in the future, or
-     *     beside a version id
-     */
+ * Returns the requested time in Unix ms, or empty for a read of the current state.
+ * @throws io.cyxcloud.s3.core.S3Exception InvalidArgument if the value is malformed, in the future, or combined with a version id
+ */
     static OptionalLong of(S3Call call) {
         String header = call.headers().first(HEADER);
         String text = header == null ? call.query().first(PARAMETER) : header;
@@ -39,7 +37,7 @@ final class AsOf {
         }
         long timeMs = POSITION.matcher(text).matches() ? timeOf(text, call) : parse(text);
         if (timeMs > call.backend().nowMs().getAsLong()) {
-            throw Parameters.invalid(HEADER, text, "A time in the future is not known yet");
+            throw Parameters.invalid(HEADER, text, "The as-of time must not be in the future");
         }
         if (call.query().has("versionId")) {
             throw S3Error.INVALID_ARGUMENT.failure(
@@ -58,7 +56,7 @@ final class AsOf {
                 .metadata()
                 .timeMs(command)
                 .orElseThrow(() ->
-                        Parameters.invalid(HEADER, position, "There is no object command there"));
+                        Parameters.invalid(HEADER, position, "There is no object command at this partition and offset"));
     }
 
     private static long parse(String text) {
@@ -68,7 +66,7 @@ final class AsOf {
                     : IsoTime.parse(text);
         } catch (NumberFormatException e) {
             throw Parameters.invalid(
-                    HEADER, text, "Not a time of ISO 8601, Unix ms or PARTITION@OFFSET");
+                    HEADER, text, "Expected an ISO 8601 time, Unix milliseconds or PARTITION@OFFSET");
         }
     }
 }

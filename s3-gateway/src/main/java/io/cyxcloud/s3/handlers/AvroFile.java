@@ -10,7 +10,9 @@ import org.apache.avro.file.DataFileWriter;
 import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.generic.GenericRecord;
 
-/** An inventory's entries as an Avro object container file. */
+/**
+ * Streams inventory entries as an Avro object container file.
+ */
 final class AvroFile extends MadeFile {
     private final Iterator<InventoryEntry> entries;
     private final AvroRows rows;

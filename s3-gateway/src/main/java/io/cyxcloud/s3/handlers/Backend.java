@@ -19,18 +19,17 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * What the operations work on. Thread-safe.
- *
- * @param inlineSizeBytesMax bodies up to this size travel in the log
- * @param regions where buckets can be
- * @param nowMs Unix ms
- * @param ids fresh random ids
- * @param ownership of the objects in new buckets, where their creators do not say
- * @param credentials the access keys that there are, and the names of owners
- * @param customerKeysInClear whether clients may send keys of theirs over a network without TLS
- * @param lifecycleDayMs how long a day of new lifecycles takes
- * @param notificationTargets whom buckets can notify, by name
- * @param bucketsPerUserMax the bucket limit of users whose quota names none; 0 for no limit
+ * The dependencies and settings that S3 operation handlers share. Thread-safe.
+ * @param inlineSizeBytesMax bodies up to this size are stored inline in the event log
+ * @param regions the regions in which buckets can be created
+ * @param nowMs supplies the current time in Unix ms
+ * @param ids supplies random ids
+ * @param ownership the default object ownership setting of new buckets
+ * @param credentials looks up access keys and owner names
+ * @param customerKeysInClear whether SSE-C keys are accepted over a network without TLS
+ * @param lifecycleDayMs the length of a day in new lifecycle configurations
+ * @param notificationTargets the names of the configured notification targets
+ * @param bucketsPerUserMax the bucket limit of users whose quota sets none; 0 for no limit
  */
 public record Backend(
         Metadata metadata,
@@ -47,17 +46,23 @@ public record Backend(
         long lifecycleDayMs,
         Set<String> notificationTargets,
         int bucketsPerUserMax) {
-    /** The same where another key wraps the data keys of bodies. */
+    /**
+ * Returns a copy that wraps data keys with the chosen key.
+ */
     Backend with(KeyChoice choice) {
         return on(metadata, writer.with(choice), reader.with(choice), inline.with(choice));
     }
 
-    /** The same where streams say what they are written for. */
+    /**
+ * Returns a copy that labels new streams with their origin.
+ */
     Backend writing(StreamOrigin origin) {
         return on(metadata, writer.writing(origin), reader, inline);
     }
 
-    /** What reads work on that may be stale. */
+    /**
+ * Returns a copy that allows stale metadata reads.
+ */
     Backend staleOk() {
         return on(metadata.staleOk(), writer, reader.staleOk(), inline);
     }
@@ -84,7 +89,9 @@ public record Backend(
                 bucketsPerUserMax);
     }
 
-    /** The endpoint's own. */
+    /**
+ * Returns this endpoint's region.
+ */
     String region() {
         return regions.own();
     }

@@ -19,30 +19,31 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * By which key one body is encrypted, as a request and what is written of the object have it.
- *
- * @param encryption what is written of it; null for the cluster's own key
- * @param answer the headers that say so
+ * The encryption key for one object body, resolved from the request and the object's metadata.
+ * @param encryption the encryption metadata stored with the object; null for the cluster key
+ * @param answer the response headers that report the encryption
  */
 record BodyKey(
         Backend usual,
         KeyChoice choice,
         @Nullable Encryption encryption,
         Map<String, String> answer) {
-    /** S3's name for the key that serves where a client asks for one and names none. */
+    /**
+ * S3's name for the default key, used when a client requests SSE-KMS without a key id.
+ */
     private static final String USUAL_NAME = "aws/s3";
 
     /**
-     * What stores and reads the body.
-     *
-     * @throws io.cyxcloud.ingest.IngestException when there is no key of that name, or it is
-     *     disabled
-     */
+ * Returns the backend that reads and writes the body with this key.
+ * @throws io.cyxcloud.ingest.IngestException if the named key does not exist or is disabled
+ */
     Backend backend() {
         return usual.with(choice);
     }
 
-    /** What stores the object that a request writes; its shards say what it is. */
+    /**
+ * Returns the backend for writing an object, which labels the stream with the object's metadata.
+ */
     Backend writing(S3Call call, ObjectHeaders meta, Map<String, String> tags) {
         return backend()
                 .writing(
@@ -57,7 +58,9 @@ record BodyKey(
                                 encryption));
     }
 
-    /** The same for a part. */
+    /**
+ * Returns the backend for writing a part.
+ */
     Backend writing(S3Call call, UploadId upload, int number, ObjectTemplate template) {
         return backend()
                 .writing(
@@ -65,7 +68,9 @@ record BodyKey(
                                 call.bucketName(), call.key(), upload, number, template));
     }
 
-    /** Of a new object or upload: by its headers, else as the bucket has it. */
+    /**
+ * Resolves the key of a new object or upload from the request headers, falling back to the bucket default.
+ */
     static BodyKey ofNew(S3Call call) {
         return switch (AskedEncryption.of(call.headers())) {
             case AskedEncryption.Unsaid(boolean bucketKey) ->
@@ -81,7 +86,9 @@ record BodyKey(
         };
     }
 
-    /** Of a part: its upload has said it, and a key of the client's comes with each part again. */
+    /**
+ * Resolves the key of a part from its upload. An SSE-C key must be sent again with every part.
+ */
     static BodyKey ofPart(S3Call call, ObjectTemplate upload) {
         CustomerKey key = CustomerKey.of(call.headers());
         if (key != null && !(upload.encryption() instanceof ByClientKey)) {
@@ -97,12 +104,16 @@ record BodyKey(
                         + " include the appropriate encryption parameters.");
     }
 
-    /** Of an object that is read. */
+    /**
+ * Resolves the key for reading a stored object.
+ */
     static BodyKey ofFound(S3Call call, ObjectVersion version) {
         return ofFound(call, version, CustomerKey.of(call.headers()));
     }
 
-    /** Of the object that is copied. */
+    /**
+ * Resolves the key for reading a copy source.
+ */
     static BodyKey ofSource(S3Call call, ObjectVersion version) {
         return ofFound(call, version, CustomerKey.ofSource(call.headers()));
     }
@@ -161,7 +172,9 @@ record BodyKey(
         return new BodyKey(call.backend(), KeyChoice.USUAL, null, answer(null));
     }
 
-    /** The headers that say how something is encrypted, where no key came with the request. */
+    /**
+ * Returns the encryption response headers for a request that carries no customer key.
+ */
     static Map<String, String> answer(@Nullable Encryption encryption) {
         return switch (encryption) {
             case null -> Map.of(AskedEncryption.METHOD, "AES256");
@@ -178,7 +191,9 @@ record BodyKey(
         };
     }
 
-    /** S3 refuses a read with 403 and a part with 400; Ceph's suite wants 400 for both. */
+    /**
+ * S3 rejects a read with 403 and a part with 400. Ceph's test suite expects 400 for both.
+ */
     private static S3Exception otherKey() {
         return S3Error.INVALID_REQUEST.failure(
                 "The provided encryption parameters did not match the ones used originally.");

@@ -8,12 +8,14 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bucket's own access list as its setting has it; names of owners are looked up when it is read.
+ * Converts a bucket ACL to and from its stored setting. Owner names are not stored; they are looked up on read.
  */
 final class BucketAclDocument {
     private BucketAclDocument() {}
 
-    /** Null for a list that leaves the bucket to its owner. */
+    /**
+ * Encodes an ACL. Returns null for the default owner-only ACL.
+ */
     static @Nullable Bytes of(AccessList list) {
         if (list.equals(AccessList.ofOwner(list.owner()))) {
             return null;

@@ -10,11 +10,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Get, put and delete of a document that a bucket is configured with.
- *
- * @param grammar from a client's document to the one that is kept; refuses what does not hold here
- * @param without what is answered where there is none; or throws
- * @param putStatus of the answer to a put
+ * Handles GET, PUT and DELETE of a bucket configuration document.
+ * @param grammar validates a request body and returns the document to store
+ * @param without returns the response body, or throws, if the bucket has no such document
+ * @param putStatus the HTTP status of a successful PUT
  */
 record BucketDocument(
         BucketSetting setting,
@@ -48,10 +47,9 @@ record BucketDocument(
     }
 
     /**
-     * Configures the bucket.
-     *
-     * @param document null for none any more
-     */
+ * Stores a bucket setting.
+ * @param document the new value, or null to remove the setting
+ */
     static void set(
             S3Call call, BucketRow bucket, BucketSetting setting, @Nullable Bytes document) {
         Backend backend = call.backend();

@@ -6,7 +6,9 @@ import io.cyxcloud.placement.client.Metadata;
 import io.cyxcloud.s3.core.AskedEncryption;
 import io.cyxcloud.s3.core.BucketProtection;
 
-/** How new objects are encrypted that do not say it, by bucket. Thread-safe. */
+/**
+ * Caches each bucket's default encryption setting. Thread-safe.
+ */
 final class BucketEncryption {
     private static final int BUCKETS_MAX = 10_000;
 
@@ -17,7 +19,9 @@ final class BucketEncryption {
         this.metadata = metadata;
     }
 
-    /** What the bucket has now, or had within the last {@link Remembered#TIME}. */
+    /**
+ * Returns the bucket's setting, at most {@link Remembered#TIME} old.
+ */
     AskedEncryption of(BucketRow bucket) {
         return known.of(
                 bucket,
@@ -27,7 +31,9 @@ final class BucketEncryption {
                                 .orElse(new AskedEncryption.ByOwnKey()));
     }
 
-    /** The bucket's setting was changed by this gateway. */
+    /**
+ * Invalidates a bucket's entry after this gateway changed the setting.
+ */
     void forget(String bucket) {
         known.forget(bucket);
     }

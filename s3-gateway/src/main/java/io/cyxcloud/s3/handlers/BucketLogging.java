@@ -15,8 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * GetBucketLogging and PutBucketLogging. The log goes to a bucket of the same owner, in which the
- * sender may write.
+ * Handles GetBucketLogging and PutBucketLogging. The target bucket must have the same owner, and the sender must be allowed to write to it.
  */
 final class BucketLogging implements OperationHandler {
     private static final int DOCUMENT_BYTES_MAX = 64 << 10;
@@ -55,7 +54,9 @@ final class BucketLogging implements OperationHandler {
         ObjectAcls.requireAllowed(call, logs.name(), grants);
     }
 
-    /** The log that a bucket has; null when it has none. */
+    /**
+ * Returns the bucket's access log, or null if logging is disabled.
+ */
     static @Nullable BucketLog of(Metadata metadata, BucketRow bucket) {
         LoggingTarget target =
                 metadata.setting(bucket.name(), BucketSetting.LOGGING)

@@ -9,8 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * GetBucketOwnershipControls, PutBucketOwnershipControls and DeleteBucketOwnershipControls. Where
- * there are none, objects are the bucket owner's and no access list counts.
+ * Handles GetBucketOwnershipControls, PutBucketOwnershipControls and DeleteBucketOwnershipControls. Without ownership controls, the bucket owner owns all objects and ACLs are disabled.
  */
 final class BucketOwnership implements OperationHandler {
     private static final int DOCUMENT_BYTES_MAX = 64 << 10;
@@ -50,7 +49,9 @@ final class BucketOwnership implements OperationHandler {
         BucketDocument.set(call, bucket, BucketSetting.OWNERSHIP_CONTROLS, Bytes.copyOf(document));
     }
 
-    /** Whether the bucket has a list of its own that grants something to others. */
+    /**
+ * Returns whether the bucket has an ACL other than the owner-only default.
+ */
     private static boolean hasList(S3Call call, BucketRow bucket) {
         return call.backend().metadata().setting(bucket.name(), BucketSetting.ACL).isPresent();
     }

@@ -11,12 +11,12 @@ import io.cyxcloud.s3.core.policy.BucketAcls;
 import io.cyxcloud.s3.core.policy.BucketPolicy;
 
 /**
- * What buckets' policies and access lists say, read as they are now and remembered for a moment,
- * also that there is none. What cannot be read lets nobody in: the failure is the request's.
- * Thread-safe.
+ * Briefly caches each bucket's policy and ACL, including their absence. If they cannot be read, the request fails rather than being allowed. Thread-safe.
  */
 final class BucketPolicies {
-    /** With a policy of 20 KiB and a list of 100 grants each, some 100 MB. */
+    /**
+ * About 100 MB if every bucket has a 20 KiB policy and an ACL of 100 grants.
+ */
     private static final int BUCKETS_MAX = 1_000;
 
     private final Metadata metadata;
@@ -27,17 +27,23 @@ final class BucketPolicies {
         this.metadata = metadata;
     }
 
-    /** What holds for a bucket now, or held within the last {@link Remembered#TIME}. */
+    /**
+ * Returns the bucket's access rules, at most {@link Remembered#TIME} old.
+ */
     BucketAccess of(BucketRow bucket) {
         return known.of(bucket, () -> read(metadata, bucket));
     }
 
-    /** What may be stale, for a request that may be answered so. */
+    /**
+ * Reads possibly stale rules, for a request that accepts stale metadata.
+ */
     BucketAccess stale(BucketRow bucket) {
         return read(metadata.staleOk(), bucket);
     }
 
-    /** What is said here of the bucket was changed by this gateway. */
+    /**
+ * Invalidates a bucket's entry after this gateway changed its access rules.
+ */
     void forget(String bucket) {
         known.forget(bucket);
     }
@@ -55,7 +61,9 @@ final class BucketPolicies {
                 acls(metadata, bucket));
     }
 
-    /** What access lists give in a bucket, as it is now. */
+    /**
+ * Reads the bucket's current ACL settings, bypassing the cache.
+ */
     static BucketAcls acls(Metadata metadata, BucketRow bucket) {
         Ownership ownership =
                 metadata.setting(bucket.name(), BucketSetting.OWNERSHIP_CONTROLS)
@@ -75,7 +83,9 @@ final class BucketPolicies {
                 isBlocked(metadata, bucket.name(), "IgnorePublicAcls"));
     }
 
-    /** Whether the bucket's public access block says this. */
+    /**
+ * Returns whether the named flag is set in the bucket's public access block.
+ */
     static boolean isBlocked(Metadata metadata, String bucket, String what) {
         return metadata.setting(bucket, BucketSetting.PUBLIC_ACCESS_BLOCK)
                 .filter(row -> BucketProtection.isBlocked(row.document().toArray(), what))

@@ -11,9 +11,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** GetBucketPolicy, PutBucketPolicy, DeleteBucketPolicy and GetBucketPolicyStatus. */
+/**
+ * Handles GetBucketPolicy, PutBucketPolicy, DeleteBucketPolicy and GetBucketPolicyStatus.
+ */
 final class BucketPolicyDocument implements OperationHandler {
-    /** More than a policy may have: the grammar says so in S3's words. */
+    /**
+ * Larger than the policy size limit, so that the parser can return S3's error message.
+ */
     private static final int DOCUMENT_BYTES_MAX = 128 << 10;
 
     @Override
@@ -30,7 +34,9 @@ final class BucketPolicyDocument implements OperationHandler {
         };
     }
 
-    /** Whether the policy or the access list allows something to just anybody. */
+    /**
+ * Reports whether the bucket's policy or ACL grants public access.
+ */
     static Reply status(S3Call call) {
         BucketRow bucket = call.bucketRow();
         boolean isPublic =

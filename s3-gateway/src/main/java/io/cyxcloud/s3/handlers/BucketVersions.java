@@ -9,7 +9,9 @@ import io.cyxcloud.s3.core.XmlElement;
 import io.cyxcloud.s3.core.XmlWriter;
 import java.io.IOException;
 
-/** GetBucketVersioning and PutBucketVersioning. */
+/**
+ * Handles GetBucketVersioning and PutBucketVersioning.
+ */
 final class BucketVersions implements OperationHandler {
     private static final int DOCUMENT_BYTES_MAX = 64 << 10;
 
@@ -58,7 +60,9 @@ final class BucketVersions implements OperationHandler {
         };
     }
 
-    /** What holds in the caller's bucket. */
+    /**
+ * Returns the rules in effect for the request's bucket.
+ */
     static BucketRules rules(S3Call call) {
         String name = call.bucketRow().name();
         return call.backend()

@@ -26,7 +26,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** CompleteMultipartUpload: one command; the answer comes when it is decided. */
+/**
+ * Handles CompleteMultipartUpload. Appends a single command and responds once it has been decided.
+ */
 final class CompleteMultipartUpload implements OperationHandler {
     /** 10,000 parts with a SHA-256 each take 2.3 MB. */
     private static final int DOCUMENT_BYTES_MAX = 4 << 20;
@@ -35,7 +37,9 @@ final class CompleteMultipartUpload implements OperationHandler {
 
     private static final String OBJECT_SIZE = "x-amz-mp-object-size";
 
-    /** A part as the client lists it, with the checksums that it gives. */
+    /**
+ * A part as listed in the request, with any checksums that the client supplied.
+ */
     private record Listed(PartReference reference, Map<String, String> checksums) {}
 
     @Override
@@ -55,9 +59,9 @@ final class CompleteMultipartUpload implements OperationHandler {
                 || listed.stream().anyMatch(part -> !part.checksums().isEmpty())) {
             checkParts(call, bucket, upload, listed);
         }
-        call.requireRoom(1, 0); // the parts were let in
+        call.requireRoom(1, 0); // the parts' bytes were checked against the quota on upload
         Backend backend = call.backend();
-        // none when it was completed or aborted: the command finds out which
+        // null if the upload was completed or aborted; the command determines which
         ObjectTemplate template =
                 backend.metadata()
                         .parts(bucket, call.key(), upload, 0, 0)
@@ -111,7 +115,9 @@ final class CompleteMultipartUpload implements OperationHandler {
         }
     }
 
-    /** The object's checksum that the client expects, when the upload is one that has such. */
+    /**
+ * Returns the object checksum that the client expects, or null if none applies.
+ */
     private static @Nullable String expectedChecksum(S3Call call, ObjectTemplate template) {
         return UploadChecksums.areMentioned(call.headers())
                 ? UploadChecksums.expected(call.headers(), template.checksum())
@@ -130,7 +136,7 @@ final class CompleteMultipartUpload implements OperationHandler {
             Optional<PartPage> page =
                     call.backend().metadata().parts(bucket, call.key(), upload, after, PARTS_PAGE);
             if (page.isEmpty()) {
-                return; // completed or aborted: the command finds out which
+                return; // completed or aborted; the command determines which
             }
             for (UploadPart part : page.get().parts()) {
                 parts.put(part.number(), part);
@@ -175,7 +181,9 @@ final class CompleteMultipartUpload implements OperationHandler {
         }
     }
 
-    /** The new object's, also when the same completion was answered before and is sent again. */
+    /**
+ * Returns the written object. A retry of a successful completion returns the same object.
+ */
     private static ObjectReply.ObjectWritten written(
             S3Call call, BucketId bucket, UploadId upload, ObjectReply reply) {
         boolean gone =

@@ -20,7 +20,9 @@ import io.cyxcloud.s3.core.lifecycle.LifecycleText;
 import java.io.IOException;
 import java.util.Set;
 
-/** CopyObject: reads, and stores again under keys and a class of its own. */
+/**
+ * Handles CopyObject by reading the source and writing it again with the destination's key and storage class.
+ */
 final class CopyObject implements OperationHandler {
     private record Stored(ObjectBody body, Upload.Digests digests) {}
 

@@ -17,7 +17,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What CopyObject and UploadPartCopy have in common: their source and the form of the answer. */
+/**
+ * The source lookup and response format that CopyObject and UploadPartCopy share.
+ */
 final class CopyReads {
     private CopyReads() {}
 
@@ -26,7 +28,9 @@ final class CopyReads {
         return CopySource.parse(header == null ? "" : header);
     }
 
-    /** The object to copy, when the conditions on it hold. */
+    /**
+ * Looks up the source object and checks the copy preconditions.
+ */
     static VersionParameter.Found find(S3Call call, CopySource source) {
         BucketId bucket = call.sourceBucket(source);
         VersionParameter.Found found = found(call, bucket, source);
@@ -53,7 +57,9 @@ final class CopyReads {
         }
     }
 
-    /** The checksums to compute of the copy: what is asked for, else what the source has. */
+    /**
+ * Returns the checksums to compute for the copy: the requested one, or else those of the source.
+ */
     static Set<ChecksumAlgorithm> algorithms(S3Call call, Set<String> ofSource) {
         Set<ChecksumAlgorithm> algorithms = EnumSet.noneOf(ChecksumAlgorithm.class);
         String asked = call.headers().first("x-amz-checksum-algorithm");
@@ -70,11 +76,10 @@ final class CopyReads {
     }
 
     /**
-     * The answer.
-     *
-     * @param version of the copy; null where there is none
-     * @param key of the copy
-     */
+ * Builds the response.
+ * @param version the copy's version, or null if it has none
+ * @param key the copy's encryption
+ */
     static Reply result(
             String root,
             String etag,

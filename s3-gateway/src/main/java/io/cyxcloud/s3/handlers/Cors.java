@@ -18,13 +18,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a browser needs to let a page of another origin use a bucket. Nobody signs a preflight, so
- * what is known of a bucket's rules, or that it has none, is remembered for a moment. Thread-safe.
+ * Handles CORS preflights and adds CORS headers to responses. Preflights are unauthenticated, so each bucket's rules, or their absence, are cached briefly. Thread-safe.
  */
 final class Cors {
     private static final int BUCKETS_MAX = 10_000;
 
-    /** So long another gateway's change may go unnoticed. */
+    /**
+ * The longest that a change made through another gateway can go unnoticed.
+ */
     private static final Duration REMEMBERED = Duration.ofSeconds(2);
 
     private static final String ORIGIN = "origin";
@@ -43,10 +44,9 @@ final class Cors {
     }
 
     /**
-     * Answers a preflight.
-     *
-     * @throws S3Exception BadRequest, AccessForbidden
-     */
+ * Handles a preflight request.
+ * @throws S3Exception BadRequest, AccessForbidden
+ */
     Reply preflight(RequestHead head, Resource resource) {
         Headers headers = head.headers();
         String origin = headers.first(ORIGIN);
@@ -58,7 +58,7 @@ final class Cors {
         if (method == null) {
             throw S3Error.BAD_REQUEST.failure("Invalid Access-Control-Request-Method: null");
         }
-        // also where there is no bucket
+        // the same error applies if the bucket does not exist
         CorsRules rules =
                 rules(resource.bucket()).orElseThrow(() -> S3Error.ACCESS_FORBIDDEN.failure());
         List<String> asked = CorsRules.names(headers.first(HEADERS));
@@ -80,13 +80,15 @@ final class Cors {
         return new Reply.Empty(200, answer);
     }
 
-    /** Headers for the answer to a request, whatever it is; none where no page asks. */
+    /**
+ * Returns the CORS headers for any response to this request; empty without an Origin or a matching rule.
+ */
     Map<String, String> headers(RequestHead head, Resource resource) {
         String origin = head.headers().first(ORIGIN);
         if (origin == null) {
             return Map.of();
         }
-        String announced = head.headers().first(METHOD); // as a preflight's, S3 heeds it here, too
+        String announced = head.headers().first(METHOD); // S3 honors this preflight header on ordinary requests too
         String method = announced == null ? head.method() : announced;
         try {
             return rules(resource.bucket())
@@ -94,11 +96,13 @@ final class Cors {
                     .map(rule -> rule.answer(origin))
                     .orElse(Map.of());
         } catch (MetadataUnavailableException e) {
-            return Map.of(); // the request may be answered all the same
+            return Map.of(); // the request itself may still succeed
         }
     }
 
-    /** The bucket's rules were changed here. */
+    /**
+ * Invalidates a bucket's entry after this gateway changed its rules.
+ */
     void forget(String bucket) {
         synchronized (known) {
             known.remove(bucket);

@@ -25,16 +25,22 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** CreateBucket. */
+/**
+ * Handles CreateBucket.
+ */
 final class CreateBucket implements OperationHandler {
     private static final int DOCUMENT_BYTES_MAX = 64 << 10;
     private static final String ROOT = "CreateBucketConfiguration";
     private static final String OWNERSHIP = "x-amz-object-ownership";
 
-    /** Where a bucket one owns may be created again, as S3 has always let it. */
+    /**
+ * The region in which S3 has always let an owner re-create an existing bucket.
+ */
     private static final String LENIENT_REGION = "us-east-1";
 
-    /** What a new bucket would be like. */
+    /**
+ * The settings that the request specifies for the new bucket.
+ */
     private record Asked(
             String location,
             boolean locked,
@@ -72,7 +78,7 @@ final class CreateBucket implements OperationHandler {
             case BucketReply.BucketRejected rejected ->
                     answerRejected(
                             call, name, rejected, new Asked(location, locked, asked, list, tags));
-            // a client that hears nothing of this has a bucket that is its own alone
+            // if the following steps fail, the bucket stays private to its owner
             case BucketReply.BucketDone done -> {
                 BucketOwnership.set(call, done.row(), ownership);
                 Bytes document = BucketAclDocument.of(list);
@@ -87,7 +93,9 @@ final class CreateBucket implements OperationHandler {
         return new Reply.Empty(200, Map.of("Location", "/" + name));
     }
 
-    /** The most buckets that the caller may own; 0 for no limit, as for the root key. */
+    /**
+ * Returns the maximum number of buckets that the caller may own; 0 for no limit, as for the root key.
+ */
     private static long bucketLimit(S3Call call) {
         if (call.caller().root()) {
             return 0;
@@ -96,7 +104,9 @@ final class CreateBucket implements OperationHandler {
         return own > 0 ? own : call.backend().bucketsPerUserMax();
     }
 
-    /** Returns when the bucket is the caller's already, and that is fine. */
+    /**
+ * Throws, unless the caller already owns an equivalent bucket and re-creation is allowed.
+ */
     private static void answerRejected(
             S3Call call, String name, BucketReply.BucketRejected rejected, Asked asked) {
         if (rejected.reason() != Rejection.BUCKET_EXISTS) {
@@ -106,7 +116,7 @@ final class CreateBucket implements OperationHandler {
         BucketRow row = metadata.bucket(name).orElse(null);
         if (row == null
                 || !row.owner().equals(call.caller().ownerId())
-                // one that is not as it is asked for is not made so by the way
+                // re-creation never changes an existing bucket's settings
                 || !isAlike(BucketPolicies.acls(metadata, row), asked)) {
             throw S3Error.BUCKET_ALREADY_EXISTS.failure().with("BucketName", name);
         }
@@ -117,7 +127,7 @@ final class CreateBucket implements OperationHandler {
                         && metadata.setting(name, BucketSetting.TAGGING)
                                 .filter(stored -> stored.document().equals(asked.tags))
                                 .isEmpty();
-        // the bucket there is may have no lock, and is not given one for good by the way
+        // the existing bucket may lack object lock, which is irreversible and not enabled implicitly
         if (asked.locked || lacksTags || isElsewhere || !regions.own().equals(LENIENT_REGION)) {
             throw S3Error.BUCKET_ALREADY_OWNED_BY_YOU.failure().with("BucketName", name);
         }
@@ -136,7 +146,9 @@ final class CreateBucket implements OperationHandler {
         return ownership;
     }
 
-    /** The bucket's own list; its owner's alone where the headers ask for no other. */
+    /**
+ * Returns the ACL that the headers request, or the owner-only ACL by default.
+ */
     private static AccessList list(S3Call call, Ownership ownership, String owner) {
         AccessList asked = AclHeaders.list(call.headers(), owner, owner);
         AccessList owners = AccessList.ofOwner(owner);
@@ -146,7 +158,9 @@ final class CreateBucket implements OperationHandler {
         return asked == null ? owners : asked;
     }
 
-    /** The request's document; an empty one if there is no body. */
+    /**
+ * Parses the request body. Returns an empty element if there is no body.
+ */
     private static XmlElement configuration(S3Call call) throws IOException {
         boolean hasBody = call.body().lengthBytes() > 0 || call.body().showsItsEnd();
         byte[] document = hasBody ? call.document(DOCUMENT_BYTES_MAX) : new byte[0];
@@ -155,7 +169,9 @@ final class CreateBucket implements OperationHandler {
                 : XmlElement.parse(document, ROOT);
     }
 
-    /** The tags as PutBucketTagging would store them; null if there are none. */
+    /**
+ * Returns the tags as PutBucketTagging would store them, or null if there are none.
+ */
     private static @Nullable Bytes tags(S3Call call, XmlElement configuration) {
         XmlElement listed = configuration.child("Tags");
         Map<String, String> tags =
@@ -170,7 +186,9 @@ final class CreateBucket implements OperationHandler {
         return Bytes.copyOf(Tagging.document(tags).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The location constraint; empty when none is given. */
+    /**
+ * Returns the location constraint, or an empty string if none is given.
+ */
     private static String location(S3Call call, XmlElement configuration) {
         @Nullable String location = configuration.childText("LocationConstraint");
         if (location == null || location.isBlank()) {

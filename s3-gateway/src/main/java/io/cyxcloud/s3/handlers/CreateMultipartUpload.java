@@ -14,7 +14,9 @@ import io.cyxcloud.s3.core.lifecycle.LifecycleText;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** CreateMultipartUpload. */
+/**
+ * Handles CreateMultipartUpload.
+ */
 final class CreateMultipartUpload implements OperationHandler {
     @Override
     public Reply handle(S3Call call) {
@@ -29,8 +31,8 @@ final class CreateMultipartUpload implements OperationHandler {
             answer.put("x-amz-checksum-algorithm", checksum.algorithm());
             answer.put("x-amz-checksum-type", checksum.type().name());
         }
-        Backend backend = key.backend(); // when there is such a key
-        backend.writer().requireWritable(call.inRegion(storageClass)); // or no part would be taken
+        Backend backend = key.backend(); // fails if the key does not exist
+        backend.writer().requireWritable(call.inRegion(storageClass)); // fail early if no part could be stored
         UploadId upload = backend.uploadId();
         ObjectReply.ObjectAccepted started =
                 Failures.accepted(

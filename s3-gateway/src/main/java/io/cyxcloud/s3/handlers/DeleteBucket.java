@@ -14,8 +14,7 @@ import io.cyxcloud.s3.core.S3Error;
 import io.cyxcloud.s3.core.S3Exception;
 
 /**
- * DeleteBucket: only when no version of any object is in it. As on S3, uploads that were never
- * completed do not hold it back: they are aborted.
+ * Handles DeleteBucket. The bucket must contain no object versions. As in S3, incomplete multipart uploads do not prevent deletion; they are aborted.
  */
 final class DeleteBucket implements OperationHandler {
     @Override
@@ -43,7 +42,9 @@ final class DeleteBucket implements OperationHandler {
         return !backend.metadata().versions(any).entries().isEmpty();
     }
 
-    /** One that ends by itself meanwhile is none to abort. */
+    /**
+ * Aborts all uploads, ignoring any that finish concurrently.
+ */
     private static void abortUploads(Backend backend, BucketId bucket) {
         UploadPage page;
         UploadsQuery query = new UploadsQuery(bucket, "", "", "", null, ListQuery.KEYS_MAX);

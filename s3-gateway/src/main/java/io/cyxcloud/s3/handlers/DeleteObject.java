@@ -7,7 +7,9 @@ import io.cyxcloud.s3.core.ObjectNames;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** DeleteObject: 204 whether or not there was one. */
+/**
+ * Handles DeleteObject. Returns 204 whether or not the object existed.
+ */
 final class DeleteObject implements OperationHandler {
     @Override
     public Reply handle(S3Call call) {

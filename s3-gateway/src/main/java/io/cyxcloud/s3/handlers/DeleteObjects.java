@@ -23,17 +23,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** DeleteObjects: up to 1000 keys, each with an outcome of its own. */
+/**
+ * Handles DeleteObjects: up to 1000 keys, each with a separate outcome.
+ */
 final class DeleteObjects implements OperationHandler {
     private static final Logger LOG = LoggerFactory.getLogger(DeleteObjects.class);
 
     private static final int KEYS_MAX = 1000;
     private static final int DOCUMENT_BYTES_MAX = 2 << 20;
 
-    /** Commands of one request that are on their way at once. */
+    /**
+ * The maximum number of concurrent delete commands per request.
+ */
     private static final int COMMANDS_IN_FLIGHT_MAX = 32;
 
-    /** What became of one key; no error means that it is gone. */
+    /**
+ * The outcome for one key. A null error means success.
+ */
     private record Outcome(
             String key,
             @Nullable String version,
@@ -122,7 +128,7 @@ final class DeleteObjects implements OperationHandler {
         } catch (RuntimeException e) {
             S3Exception answer = Failures.answer(e);
             if (answer == null) {
-                LOG.error("deleting {} failed", key, e);
+                LOG.error("failed to delete {}", key, e);
                 answer = S3Error.INTERNAL_ERROR.failure();
             }
             return new Outcome(key, version, answer, null);

@@ -17,14 +17,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes objects of the gateway's own into buckets: logs and inventories. They are nobody's
- * requests, so they are not logged.
+ * Writes gateway-generated objects, such as access logs and inventory reports, to buckets. These writes are not client requests, so they do not appear in access logs.
  */
 final class DeliveredObjects {
     private final Backend backend;
     private final @Nullable AccessList acl;
 
-    /** They are the bucket owner's alone. */
+    /**
+ * Creates a writer whose objects are private to the bucket owner.
+ */
     DeliveredObjects(Backend backend) {
         this(backend, null);
     }
@@ -34,12 +35,16 @@ final class DeliveredObjects {
         this.acl = acl;
     }
 
-    /** The same with an access list; null is the bucket owner's alone. */
+    /**
+ * Returns a copy that applies this ACL. Null means private to the bucket owner.
+ */
     DeliveredObjects with(@Nullable AccessList list) {
         return new DeliveredObjects(backend, list);
     }
 
-    /** The bucket, if it is this owner's as it was when the delivery was asked for. */
+    /**
+ * Returns the target bucket, or null if it no longer exists or has a different owner.
+ */
     @Nullable BucketRow target(String bucket, String owner) {
         return backend.metadata()
                 .bucket(bucket)
@@ -48,12 +53,10 @@ final class DeliveredObjects {
     }
 
     /**
-     * Writes one.
-     *
-     * @param lengthBytes {@link io.cyxcloud.s3.body.RequestBody#UNKNOWN_LENGTH} where the body
-     *     shows its end itself
-     * @throws io.cyxcloud.s3.core.S3Exception when the bucket does not take it
-     */
+ * Writes an object.
+ * @param lengthBytes the body length, or {@link io.cyxcloud.s3.body.RequestBody#UNKNOWN_LENGTH} to read until the end
+ * @throws io.cyxcloud.s3.core.S3Exception if the write is rejected
+ */
     ObjectVersion write(
             BucketRow target,
             String key,
@@ -97,7 +100,9 @@ final class DeliveredObjects {
         return version;
     }
 
-    /** The same with bytes that are there. */
+    /**
+ * Writes an object from a byte array.
+ */
     ObjectVersion write(
             BucketRow target, String key, String contentType, byte[] body, WriteCondition condition)
             throws IOException {

@@ -6,20 +6,18 @@ import io.cyxcloud.s3.core.policy.Action;
 import java.util.List;
 
 /**
- * A bucket to which something about another one is delivered. It is of the same owner, and who asks
- * for the delivery may write there.
+ * Validates the target bucket for access logs or inventory reports. It must have the same owner as the source bucket, and the requester must be allowed to write to it.
  */
 final class DeliveryTarget {
     private DeliveryTarget() {}
 
     /**
-     * Finds it, and refuses others.
-     *
-     * @param source what the delivery is about
-     * @param prefix of the keys of what is delivered
-     * @param error where there is no such target
-     * @throws io.cyxcloud.s3.core.S3Exception the error; AccessDenied
-     */
+ * Looks up and validates the target bucket.
+ * @param source the bucket that the logs or reports describe
+ * @param prefix the key prefix of delivered objects
+ * @param error the error for a target that is missing or has a different owner
+ * @throws io.cyxcloud.s3.core.S3Exception the given error, or AccessDenied
+ */
     static BucketRow require(
             S3Call call, BucketRow source, String bucket, String prefix, S3Error error) {
         BucketRow target = call.backend().metadata().bucket(bucket).orElse(null);

@@ -15,11 +15,15 @@ import java.io.EOFException;
 import java.net.ProtocolException;
 import org.jspecify.annotations.Nullable;
 
-/** What goes wrong behind the gateway, in S3's words. */
+/**
+ * Maps backend failures and command rejections to S3 errors.
+ */
 public final class Failures {
     private Failures() {}
 
-    /** The answer to a failure; null when it is a fault of ours that belongs into the log. */
+    /**
+ * Returns the S3 error for a failure, or null for an unexpected failure that the caller should log.
+ */
     public static @Nullable S3Exception answer(Throwable failure) {
         return switch (failure) {
             case S3Exception refused -> refused;
@@ -50,18 +54,22 @@ public final class Failures {
         return message == null ? S3Error.SERVICE_UNAVAILABLE.message() : message;
     }
 
-    /** A command's outcome, or what its rejection comes to. */
+    /**
+ * Returns an accepted reply, or throws the S3 error for a rejection.
+ */
     static ObjectReply.ObjectAccepted accepted(ObjectReply reply) {
         return switch (reply) {
             case ObjectReply.ObjectAccepted accepted -> accepted;
             case ObjectReply.ObjectRejected rejected ->
                     throw of(rejected.reason(), rejected.detail());
             case ObjectReply.ObjectWritten _, ObjectReply.PartitionSealed _ ->
-                    throw new IllegalStateException(reply + " to a command that writes nothing");
+                    throw new IllegalStateException("unexpected reply to a command that writes no object: " + reply);
         };
     }
 
-    /** The bucket after a command, or what the rejection comes to. */
+    /**
+ * Returns the bucket after a command, or throws the S3 error for a rejection.
+ */
     static BucketRow done(BucketReply reply) {
         return switch (reply) {
             case BucketReply.BucketDone done -> done.row();
@@ -70,14 +78,16 @@ public final class Failures {
         };
     }
 
-    /** The written object, or what the rejection comes to. */
+    /**
+ * Returns the written object, or throws the S3 error for a rejection.
+ */
     static ObjectReply.ObjectWritten written(ObjectReply reply) {
         return switch (reply) {
             case ObjectReply.ObjectWritten written -> written;
             case ObjectReply.ObjectRejected rejected ->
                     throw of(rejected.reason(), rejected.detail());
             case ObjectReply.ObjectAccepted _, ObjectReply.PartitionSealed _ ->
-                    throw new IllegalStateException("a write was answered by " + reply);
+                    throw new IllegalStateException("unexpected reply to an object write: " + reply);
         };
     }
 

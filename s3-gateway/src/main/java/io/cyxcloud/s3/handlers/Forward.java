@@ -7,7 +7,9 @@ import io.cyxcloud.s3.core.Peer;
 import io.cyxcloud.s3.core.RequestHead;
 import java.io.IOException;
 
-/** Answers the request that another one comes to. */
+/**
+ * Dispatches an internal request that was derived from a client's request.
+ */
 interface Forward {
     Reply answer(
             RequestHead head,

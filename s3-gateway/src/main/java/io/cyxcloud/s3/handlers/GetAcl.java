@@ -5,7 +5,9 @@ import io.cyxcloud.s3.core.acl.AclGrammar;
 import io.cyxcloud.s3.core.policy.BucketAcls;
 import java.util.Map;
 
-/** GetBucketAcl and GetObjectAcl: where no list counts, the owner's alone. */
+/**
+ * Handles GetBucketAcl and GetObjectAcl. Returns the owner-only ACL if ACLs are disabled.
+ */
 final class GetAcl implements OperationHandler {
     @Override
     public Reply handle(S3Call call) {

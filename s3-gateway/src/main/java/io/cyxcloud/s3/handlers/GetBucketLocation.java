@@ -2,7 +2,9 @@ package io.cyxcloud.s3.handlers;
 
 import io.cyxcloud.s3.core.XmlWriter;
 
-/** GetBucketLocation: empty stands for us-east-1. */
+/**
+ * Handles GetBucketLocation. An empty constraint means us-east-1.
+ */
 final class GetBucketLocation implements OperationHandler {
     private static final String NAMELESS_REGION = "us-east-1";
 

@@ -5,7 +5,9 @@ import io.cyxcloud.s3.core.S3Exception;
 import io.cyxcloud.s3.core.XmlWriter;
 import io.cyxcloud.s3.core.api.S3Api;
 
-/** Reads of settings that no bucket has here, answered as S3 answers when they were never made. */
+/**
+ * Handles reads of unsupported bucket settings. Responds as S3 does for a setting that was never configured.
+ */
 final class GetBucketSetting implements OperationHandler {
     @Override
     public Reply handle(S3Call call) {

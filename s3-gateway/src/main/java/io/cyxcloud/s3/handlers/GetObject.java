@@ -1,6 +1,8 @@
 package io.cyxcloud.s3.handlers;
 
-/** GetObject. */
+/**
+ * Handles GetObject.
+ */
 final class GetObject implements OperationHandler {
     @Override
     public Reply handle(S3Call call) {
@@ -8,7 +10,7 @@ final class GetObject implements OperationHandler {
         if (answer.status() == 304) {
             return new Reply.Empty(304, answer.headers());
         }
-        Backend backend = answer.key().backend(); // what is wrong with it is said before the head
+        Backend backend = answer.key().backend(); // report key errors before the response headers are sent
         return new Reply.Content(
                 answer.status(),
                 answer.headers(),

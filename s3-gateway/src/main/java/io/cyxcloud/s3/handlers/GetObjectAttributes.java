@@ -14,12 +14,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** GetObjectAttributes: what is asked for of an object, without its bytes. */
+/**
+ * Handles GetObjectAttributes, which returns selected metadata without the object's data.
+ */
 final class GetObjectAttributes implements OperationHandler {
     private static final String ASKED = "x-amz-object-attributes";
     private static final int PARTS_MAX = 1_000;
 
-    /** In the order in which they are answered. */
+    /**
+ * The attributes, in response order.
+ */
     private enum Attribute {
         ETAG("ETag"),
         CHECKSUM("Checksum"),
@@ -51,7 +55,7 @@ final class GetObjectAttributes implements OperationHandler {
         Set<Attribute> asked = asked(call);
         VersionParameter.Found found = ObjectReads.found(call);
         ObjectVersion version = found.row().version();
-        var _ = BodyKey.ofFound(call, version); // what is said of it takes the client's key, too
+        var _ = BodyKey.ofFound(call, version); // reading the attributes also requires the SSE-C key
         Map<String, String> headers = new TreeMap<>(found.header());
         headers.put("Last-Modified", HttpDate.format(version.modifiedMs()));
         XmlWriter xml = XmlWriter.document("GetObjectAttributesResponse");
@@ -104,7 +108,9 @@ final class GetObjectAttributes implements OperationHandler {
                 .close();
     }
 
-    /** The parts of an object that a multipart upload made, a page of them. */
+    /**
+ * Writes one page of the parts of a multipart object.
+ */
     private static void parts(S3Call call, ObjectVersion version, XmlWriter xml) {
         if (!version.etag().contains("-")
                 || !(version.body() instanceof ObjectBody.Streamed streamed)) {
@@ -150,8 +156,8 @@ final class GetObjectAttributes implements OperationHandler {
                 return number;
             }
         } catch (NumberFormatException e) {
-            throw S3Error.INVALID_ARGUMENT.failure(header + ": expected a number from 0 on");
+            throw S3Error.INVALID_ARGUMENT.failure(header + ": expected a non-negative integer");
         }
-        throw S3Error.INVALID_ARGUMENT.failure(header + ": expected a number from 0 on");
+        throw S3Error.INVALID_ARGUMENT.failure(header + ": expected a non-negative integer");
     }
 }

@@ -7,7 +7,9 @@ import java.util.Iterator;
 import java.util.function.Function;
 import java.util.zip.GZIPOutputStream;
 
-/** A line for each of some things, as a gzip file. */
+/**
+ * Streams a gzip file with one line per item.
+ */
 final class GzipLines<T> extends MadeFile {
     private final Iterator<T> things;
     private final Function<T, String> line;
@@ -22,10 +24,9 @@ final class GzipLines<T> extends MadeFile {
     }
 
     /**
-     * Begins.
-     *
-     * @param line of a thing, with its end
-     */
+ * Creates the file.
+ * @param line formats an item, including the line terminator
+ */
     static <T> GzipLines<T> of(Iterator<T> things, Function<T, String> line) throws IOException {
         return new GzipLines<>(things, line, new ByteArrayOutputStream());
     }

@@ -2,7 +2,9 @@ package io.cyxcloud.s3.handlers;
 
 import java.util.Map;
 
-/** HeadBucket. */
+/**
+ * Handles HeadBucket.
+ */
 final class HeadBucket implements OperationHandler {
     @Override
     public Reply handle(S3Call call) {

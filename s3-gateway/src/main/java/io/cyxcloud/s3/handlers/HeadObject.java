@@ -3,7 +3,9 @@ package io.cyxcloud.s3.handlers;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** HeadObject: GetObject's head. */
+/**
+ * Handles HeadObject, which returns the headers of GetObject without the body.
+ */
 final class HeadObject implements OperationHandler {
     @Override
     public Reply handle(S3Call call) {

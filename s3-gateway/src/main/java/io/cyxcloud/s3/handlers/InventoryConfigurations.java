@@ -14,13 +14,14 @@ import java.io.IOException;
 import java.util.function.UnaryOperator;
 
 /**
- * GetBucketInventoryConfiguration, ListBucketInventoryConfigurations,
- * PutBucketInventoryConfiguration and DeleteBucketInventoryConfiguration.
+ * Handles GetBucketInventoryConfiguration, ListBucketInventoryConfigurations, PutBucketInventoryConfiguration and DeleteBucketInventoryConfiguration.
  */
 final class InventoryConfigurations implements OperationHandler {
     private static final int DOCUMENT_BYTES_MAX = 16 << 10;
 
-    /** Others who change the same bucket in the same moment come before it as often. */
+    /**
+ * Limits the attempts when concurrent changes to the same bucket conflict.
+ */
     private static final int ATTEMPTS_MAX = 20;
 
     @Override
@@ -51,7 +52,7 @@ final class InventoryConfigurations implements OperationHandler {
                 InventoryConfiguration.parse(call.document(DOCUMENT_BYTES_MAX));
         if (!wanted.id().equals(id)) {
             throw S3Error.INVALID_ARGUMENT.failure(
-                    "The id of the request and that of the configuration differ");
+                    "The id in the request does not match the id in the configuration");
         }
         var _ =
                 DeliveryTarget.require(
@@ -90,7 +91,9 @@ final class InventoryConfigurations implements OperationHandler {
                 .orElse(BucketInventories.NONE);
     }
 
-    /** All are one setting: a change of another one that comes between is seen, and kept. */
+    /**
+ * Applies a change with compare-and-set. All configurations share one setting, so a plain write could lose a concurrent change.
+ */
     private static void change(
             S3Call call, BucketRow first, UnaryOperator<BucketInventories> change) {
         Backend backend = call.backend();

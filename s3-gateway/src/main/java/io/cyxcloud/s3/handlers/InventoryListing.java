@@ -19,9 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is in an inventory, a page in memory at a time. Current objects are those of a moment,
- * whatever is written meanwhile; of versions there is no past, they are what is met. For one
- * thread.
+ * Iterates over the entries of an inventory report, holding one page in memory. Current objects are listed as of a point in time, unaffected by concurrent writes. Version listings have no history, so they show the state at the time of each page. Not thread-safe.
  */
 final class InventoryListing implements Iterator<InventoryEntry> {
     private static final int LOOKUPS_MAX = 64;
@@ -31,14 +29,13 @@ final class InventoryListing implements Iterator<InventoryEntry> {
     private final InventoryConfiguration wanted;
     private final long atMs;
     private Iterator<InventoryEntry> page = Collections.emptyIterator();
-    private @Nullable String next = ""; // the key after which to go on; null at the end
+    private @Nullable String next = ""; // the key to resume after; null at the end
     private @Nullable VersionName nextVersion;
 
     /**
-     * Begins.
-     *
-     * @param atMs the moment, Unix ms
-     */
+ * Creates a listing.
+ * @param atMs the snapshot time in Unix ms
+ */
     InventoryListing(
             Metadata metadata, BucketRow bucket, InventoryConfiguration wanted, long atMs) {
         this.metadata = metadata;
@@ -100,7 +97,9 @@ final class InventoryListing implements Iterator<InventoryEntry> {
         return read.entries().stream().map(InventoryEntry::of);
     }
 
-    /** With what only the object says; nothing when it is gone since it was listed. */
+    /**
+ * Adds the metadata that listings omit. Returns empty if the object was deleted after it was listed.
+ */
     private Optional<InventoryEntry> lookedUp(InventoryEntry entry) {
         if (entry.deleteMarker()) {
             return Optional.of(entry);

@@ -19,8 +19,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 
 /**
- * Writes inventories: first their files, then the manifest, of which there is one whoever else
- * writes the same inventory. What is interrupted before that begins anew.
+ * Writes inventory reports: the data files first, then the manifest. The manifest is written only if absent, so concurrent writers produce a single report. A report that is interrupted before its manifest starts over.
  */
 public final class InventoryObjects {
     private static final int ENTRIES_PER_FILE_MAX = 1_000_000;
@@ -33,17 +32,18 @@ public final class InventoryObjects {
         this.objects = new DeliveredObjects(backend);
     }
 
-    /** The log's time, by which inventories are due, Unix ms. */
+    /**
+ * Returns the log time that schedules reports, in Unix ms.
+ */
     public long logMs() {
         return backend.metadata().logMs();
     }
 
     /**
-     * Writes an inventory unless it is there, or one of the buckets is not any more.
-     *
-     * @throws io.cyxcloud.s3.core.S3Exception when the target bucket does not take it
-     * @throws io.cyxcloud.placement.client.OutOfHistoryException when it comes too late
-     */
+ * Writes a report, unless it already exists or the source or target bucket is gone.
+ * @throws io.cyxcloud.s3.core.S3Exception if the target bucket rejects a write
+ * @throws io.cyxcloud.placement.client.OutOfHistoryException if the snapshot time is outside the history window
+ */
     public void write(Due due) throws IOException {
         Metadata metadata = backend.metadata();
         BucketRow source =
@@ -119,7 +119,9 @@ public final class InventoryObjects {
         };
     }
 
-    /** Those of one file. */
+    /**
+ * Limits an iterator to the entries of one data file.
+ */
     private static final class Some implements Iterator<InventoryEntry> {
         private final Iterator<InventoryEntry> entries;
         private int left = ENTRIES_PER_FILE_MAX;

@@ -11,11 +11,12 @@ import java.io.IOException;
 import java.util.Map;
 
 /**
- * GetBucketLifecycleConfiguration, PutBucketLifecycleConfiguration and DeleteBucketLifecycle. When
- * a change is answered, nothing expires any more by the rules before it.
+ * Handles GetBucketLifecycleConfiguration, PutBucketLifecycleConfiguration and DeleteBucketLifecycle. Once a change is acknowledged, the previous rules expire nothing more.
  */
 final class LifecycleConfiguration implements OperationHandler {
-    /** 1,000 rules of the usual kind take a quarter of it. */
+    /**
+ * 1,000 typical rules take a quarter of this.
+ */
     private static final int DOCUMENT_BYTES_MAX = 1 << 20;
 
     @Override
@@ -43,7 +44,7 @@ final class LifecycleConfiguration implements OperationHandler {
     }
 
     private static Reply get(S3Call call) {
-        var _ = BucketVersions.rules(call); // what is shown here holds everywhere
+        var _ = BucketVersions.rules(call); // ensures that the returned rules are in effect on all partitions
         Lifecycle lifecycle =
                 call.backend()
                         .metadata()

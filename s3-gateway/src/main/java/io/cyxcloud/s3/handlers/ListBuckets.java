@@ -14,11 +14,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * ListBuckets: the caller's buckets; for the root key also those without an owner.
- *
- * <p>A request with any of S3's listing parameters gets one page and a continuation token. A
- * request without them may come from a client that ignores the token, so it gets the complete list
- * or an error, never a page.
+ * Handles ListBuckets. Lists the caller's buckets and, for the root key, also those without an owner.
+ * 
+ * <p>A request with any of S3's listing parameters gets one page and a continuation token. A request without them may come from a client that ignores the token, so it gets the complete list or an error, never a page.
  */
 final class ListBuckets implements OperationHandler {
     private static final int PAGE_MAX = FindBuckets.COUNT_MAX;
@@ -75,7 +73,9 @@ final class ListBuckets implements OperationHandler {
         return Reply.xml(xml.finish());
     }
 
-    /** Up to {@code countMax} buckets of one owner that match the request, sorted by name. */
+    /**
+ * Returns up to {@code countMax} of an owner's buckets that match the request, sorted by name.
+ */
     private static List<BucketRow> first(S3Call call, String owner, int countMax) {
         String token = Parameters.text(call.query(), "continuation-token");
         String region = Parameters.text(call.query(), "bucket-region");

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** ListMultipartUploads. */
+/**
+ * Handles ListMultipartUploads.
+ */
 final class ListMultipartUploads implements OperationHandler {
     @Override
     public Reply handle(S3Call call) {
@@ -78,7 +80,9 @@ final class ListMultipartUploads implements OperationHandler {
         }
     }
 
-    /** Without a key marker the upload id marker means nothing. */
+    /**
+ * Parses the upload id marker, which is ignored without a key marker.
+ */
     private static @Nullable UploadId marker(String keyMarker, String idMarker) {
         if (keyMarker.isEmpty() || idMarker.isEmpty()) {
             return null;

@@ -13,7 +13,9 @@ import io.cyxcloud.s3.core.XmlWriter;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** ListObjectVersions. */
+/**
+ * Handles ListObjectVersions.
+ */
 final class ListObjectVersions implements OperationHandler {
     @Override
     public Reply handle(S3Call call) {

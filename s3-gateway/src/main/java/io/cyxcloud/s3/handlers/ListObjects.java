@@ -3,7 +3,9 @@ package io.cyxcloud.s3.handlers;
 import io.cyxcloud.events.query.ObjectPage;
 import io.cyxcloud.s3.core.XmlWriter;
 
-/** ListObjects, the first version. */
+/**
+ * Handles ListObjects (version 1).
+ */
 final class ListObjects implements OperationHandler {
     @Override
     public Reply handle(S3Call call) {

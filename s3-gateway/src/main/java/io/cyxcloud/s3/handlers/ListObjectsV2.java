@@ -4,7 +4,9 @@ import io.cyxcloud.events.query.ObjectPage;
 import io.cyxcloud.s3.core.ContinuationToken;
 import io.cyxcloud.s3.core.XmlWriter;
 
-/** ListObjectsV2. */
+/**
+ * Handles ListObjectsV2.
+ */
 final class ListObjectsV2 implements OperationHandler {
     @Override
     public Reply handle(S3Call call) {

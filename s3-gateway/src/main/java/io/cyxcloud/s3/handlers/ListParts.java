@@ -11,7 +11,9 @@ import io.cyxcloud.s3.core.UriCodec;
 import io.cyxcloud.s3.core.XmlWriter;
 import io.cyxcloud.s3.core.lifecycle.LifecycleText;
 
-/** ListParts. */
+/**
+ * Handles ListParts.
+ */
 final class ListParts implements OperationHandler {
     private static final int PARTS_MAX = 1000;
 

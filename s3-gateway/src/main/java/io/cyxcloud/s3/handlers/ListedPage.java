@@ -13,7 +13,9 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What the listings of objects have in common: their parameters and the writing of entries. */
+/**
+ * The request parameters and XML output that the object listing operations share.
+ */
 record ListedPage(String prefix, String delimiter, int keysMax, boolean urlEncoded) {
     static ListedPage of(Query query) {
         return new ListedPage(
@@ -23,7 +25,9 @@ record ListedPage(String prefix, String delimiter, int keysMax, boolean urlEncod
                 Parameters.urlEncoded(query));
     }
 
-    /** The page of the caller's bucket; nothing was asked for: nothing, and no more of it. */
+    /**
+ * Fetches a page of the request's bucket. With max-keys=0 the page is empty and not truncated.
+ */
     ObjectPage fetch(S3Call call, String startAfter) {
         var bucket = call.bucket();
         OptionalLong asOf = AsOf.of(call);
@@ -36,7 +40,9 @@ record ListedPage(String prefix, String delimiter, int keysMax, boolean urlEncod
                 : call.backend().metadata().list(query);
     }
 
-    /** A key as the client wants it. */
+    /**
+ * URL-encodes a key if the client requested it.
+ */
     String encoded(String key) {
         return urlEncoded ? UriCodec.encodePath(key) : key;
     }
@@ -51,7 +57,9 @@ record ListedPage(String prefix, String delimiter, int keysMax, boolean urlEncod
         }
     }
 
-    /** The fields that every listing gives of an object, key first. */
+    /**
+ * Writes the fields that follow the key in every object entry.
+ */
     void writeObject(XmlWriter xml, ListedObject entry) {
         xml.text("LastModified", IsoTime.format(entry.modifiedMs()))
                 .text("ETag", "\"" + entry.etag() + "\"")
@@ -59,7 +67,9 @@ record ListedPage(String prefix, String delimiter, int keysMax, boolean urlEncod
                 .text("StorageClass", entry.storageClass());
     }
 
-    /** Contents and common prefixes of ListObjects and ListObjectsV2. */
+    /**
+ * Writes the contents and common prefixes for ListObjects and ListObjectsV2.
+ */
     void writeContents(S3Call call, XmlWriter xml, ObjectPage page, boolean withOwner) {
         Function<@Nullable String, Owner> owners = call.owners();
         for (ListedObject entry : page.entries()) {

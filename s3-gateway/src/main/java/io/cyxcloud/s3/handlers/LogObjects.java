@@ -13,7 +13,9 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Writes buckets' logs as objects. */
+/**
+ * Writes server access logs to their target buckets.
+ */
 public final class LogObjects {
     private static final int UNIQUE_CHARS = 16;
 
@@ -25,21 +27,22 @@ public final class LogObjects {
         this.objects = new DeliveredObjects(backend);
     }
 
-    /** The log that a bucket has as it is now; null when it has none. */
+    /**
+ * Returns the bucket's current access log, or null if logging is disabled.
+ */
     public @Nullable BucketLog find(String bucket) {
         BucketRow row = backend.metadata().bucket(bucket).orElse(null);
         return row == null ? null : BucketLogging.of(backend.metadata(), row);
     }
 
     /**
-     * Writes an object with these lines.
-     *
-     * @param day of all of them, where the log has an object for each day
-     * @throws io.cyxcloud.s3.core.S3Exception when the target bucket does not take it
-     */
+ * Writes one log object.
+ * @param day the date of all lines if the log is partitioned by event time, otherwise null
+ * @throws io.cyxcloud.s3.core.S3Exception if the target bucket rejects the write
+ */
     public void write(BucketLog log, @Nullable LocalDate day, byte[] lines) throws IOException {
         BucketRow target = objects.target(log.target().bucket(), log.owner());
-        if (target != null) { // else it is gone, or another one by now
+        if (target != null) { // otherwise the target was deleted or has a different owner
             String key = log.key(backend.region(), day, backend.nowMs().getAsLong(), unique());
             AccessList list = list(target.owner(), log.target().grants());
             var _ = objects.with(list).write(target, key, "text/plain", lines, new Always());

@@ -6,8 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * A file that is made while it is read: no more is in memory than what its format holds back. For
- * one thread.
+ * A file that is generated incrementally as it is read. Only the encoder's buffer is held in memory. Not thread-safe.
  */
 abstract class MadeFile implements BodySource {
     private final ByteArrayOutputStream made;
@@ -15,15 +14,16 @@ abstract class MadeFile implements BodySource {
     private boolean ended;
 
     /**
-     * Begins.
-     *
-     * @param made where {@link #makeMore} writes to
-     */
+ * Creates the file.
+ * @param made the buffer that {@link #makeMore} writes to
+ */
     MadeFile(ByteArrayOutputStream made) {
         this.made = made;
     }
 
-    /** Writes a little more, or the end; returns false when that was the end. */
+    /**
+ * Writes the next piece of the file. Returns false after writing the end.
+ */
     abstract boolean makeMore() throws IOException;
 
     @Override

@@ -5,15 +5,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An action that a request needs to be allowed.
- *
- * @param key the object; null for the bucket itself
- * @param version of the object as the request names it; null when it names none
- * @param ofTarget whether the request's headers and parameters are about this action; those of a
- *     copy are not about its source
- * @param onceFound whether {@link S3Call#requireFound} judges it again when the object is found
- * @param prefix of the keys that a listing would show, where that is not the request's to say
- * @param tags of the object that was found; null before that
+ * An action that the sender of a request must be allowed to perform.
+ * @param key the object key; null for a bucket action
+ * @param version the version id in the request, or null
+ * @param ofTarget whether the request's headers and parameters describe this action; false for a copy source
+ * @param onceFound whether {@link S3Call#requireFound} evaluates the action again after the object lookup
+ * @param prefix the listing prefix, if it does not come from the request
+ * @param tags the object's tags; null before the lookup
  */
 record Need(
         Action action,
@@ -33,27 +31,37 @@ record Need(
         }
     }
 
-    /** To list a bucket's keys that begin with this one. */
+    /**
+ * Returns the permission to list the keys that start with the given key.
+ */
     static Need toList(String key) {
         return new Need(Action.LIST_BUCKET, null, null, false, false, key, null);
     }
 
-    /** An action on an object that is not the one the request is addressed to. */
+    /**
+ * Returns a permission on an object other than the request's target.
+ */
     static Need onObject(Action action, String key, @Nullable String version) {
         return new Need(action, key, version, false);
     }
 
-    /** The same, judged again when the object is found. */
+    /**
+ * Returns a copy that is evaluated again after the object lookup.
+ */
     Need judgedOnceFound() {
         return new Need(action, key, version, ofTarget, true, prefix, tags);
     }
 
-    /** A copy for which policies see {@code versionId} as {@code s3:VersionId}. */
+    /**
+ * Returns a copy for which policies see {@code versionId} as {@code s3:VersionId}.
+ */
     Need withVersion(String versionId) {
         return new Need(action, key, versionId, ofTarget, onceFound, prefix, tags);
     }
 
-    /** The same of an object that has these tags. */
+    /**
+ * Returns a copy with the object's tags.
+ */
     Need found(Map<String, String> itsTags) {
         return new Need(action, key, version, ofTarget, onceFound, prefix, itsTags);
     }

@@ -14,8 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The actions that an operation needs to be allowed on the bucket it is addressed to. What it reads
- * of other objects, the source of a copy, is asked for where that is looked up.
+ * Maps each operation to the permissions that it requires on its target bucket. Permissions on a copy source are checked when the source is looked up.
  */
 final class Needs {
     private final RequestHead head;
@@ -27,15 +26,16 @@ final class Needs {
     }
 
     /**
-     * The needs.
-     *
-     * @param key of the object that is addressed; null for the bucket
-     */
+ * Returns the permissions that a request requires.
+ * @param key the target object's key; null for a bucket operation
+ */
     static List<Need> of(Operation operation, RequestHead head, @Nullable String key) {
         return new Needs(head, key).of(operation);
     }
 
-    /** The needs of deleting one key. */
+    /**
+ * Returns the permissions required to delete one key.
+ */
     static List<Need> ofDelete(
             Headers headers, String key, @Nullable String version, boolean conditional) {
         List<Need> needs = new ArrayList<>();
@@ -55,10 +55,10 @@ final class Needs {
 
     private List<Need> of(Operation operation) {
         return switch (operation) {
-            // they are about no bucket that there is: whoever is somebody may, unless denied
+            // no existing bucket is involved: any authenticated user is allowed unless denied
             case LIST_BUCKETS -> all(Action.LIST_ALL_MY_BUCKETS);
             case CREATE_BUCKET -> created();
-            // each key, or the object in the form, is asked for on its own
+            // each key, or the form's object, is authorized separately
             case DELETE_OBJECTS, POST_OBJECT -> List.of();
             case HEAD_BUCKET -> all(Action.LIST_BUCKET);
             case LIST_OBJECTS, LIST_OBJECTS_V2 ->
@@ -172,22 +172,25 @@ final class Needs {
         return needs;
     }
 
-    /** Judged again by the handler when it has what is addressed. */
+    /**
+ * Returns permissions that the handler evaluates again after looking up the target.
+ */
     private List<Need> onceFound(Action... actions) {
         return all(actions).stream().map(Need::judgedOnceFound).toList();
     }
 
     /**
-     * A read of an object. An as-of read can return the current object as well as an old version,
-     * so it needs both actions, and the action for reading history.
-     */
+ * Returns the permissions for reading an object. An as-of read can return the current or an old version, so it needs both actions and the action for reading history.
+ */
     private List<Need> read(Action current, Action version) {
         return AsOf.isRequested(head)
                 ? onceFound(current, version, Action.GET_OBJECT_AS_OF)
                 : onceFound(byVersion(current, version));
     }
 
-    /** CreateBucket, and the actions for the settings that its headers request. */
+    /**
+ * Returns CreateBucket plus the actions for the settings that the headers request.
+ */
     private List<Need> created() {
         Headers headers = head.headers();
         List<Need> needs = all(Action.CREATE_BUCKET);
@@ -204,7 +207,9 @@ final class Needs {
         return needs;
     }
 
-    /** A write with what its headers add to the object. */
+    /**
+ * Returns the write action plus the actions that the headers imply.
+ */
     private List<Need> written(Action write) {
         Headers headers = head.headers();
         List<Need> needs = all(write);
@@ -222,7 +227,7 @@ final class Needs {
         }
         String absent = headers.first("if-none-match");
         if (headers.has("if-match") || (absent != null && !absent.equals("*"))) {
-            needs.addAll(all(Action.GET_OBJECT)); // its answer tells what the object is
+            needs.addAll(all(Action.GET_OBJECT)); // the outcome reveals the object's ETag
         }
         return needs;
     }
@@ -243,7 +248,9 @@ final class Needs {
         return needs;
     }
 
-    /** Deleting a setting is putting none. */
+    /**
+ * Selects the action by HTTP method. Deleting a setting requires its put action.
+ */
     private Action byMethod(Action get, Action put) {
         return head.method().equals("GET") ? get : put;
     }

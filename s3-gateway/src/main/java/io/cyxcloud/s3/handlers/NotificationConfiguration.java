@@ -11,8 +11,7 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * GetBucketNotificationConfiguration and PutBucketNotificationConfiguration. What is written after
- * a change was answered is told by the new rules.
+ * Handles GetBucketNotificationConfiguration and PutBucketNotificationConfiguration. Once a change is acknowledged, later writes emit notifications under the new rules.
  */
 final class NotificationConfiguration implements OperationHandler {
     private static final int DOCUMENT_BYTES_MAX = 256 << 10;
@@ -39,7 +38,7 @@ final class NotificationConfiguration implements OperationHandler {
     }
 
     private static Reply get(S3Call call) {
-        var _ = BucketVersions.rules(call); // what is shown here holds everywhere
+        var _ = BucketVersions.rules(call); // ensures that the returned rules are in effect on all partitions
         List<NotificationRule> rules =
                 call.backend()
                         .metadata()

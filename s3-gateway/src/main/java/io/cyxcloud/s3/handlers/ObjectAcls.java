@@ -10,17 +10,16 @@ import io.cyxcloud.s3.core.policy.BucketAcls;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Whose a new object or upload is, and its access list. */
+/**
+ * Determines the owner and ACL of objects and multipart uploads.
+ */
 final class ObjectAcls {
     private ObjectAcls() {}
 
     /**
-     * The list that a write's headers ask for; null when it is the bucket owner's alone. What is
-     * written without a signature is the bucket owner's, with the grants that it asks for.
-     *
-     * @throws io.cyxcloud.s3.core.S3Exception AccessControlListNotSupported, AccessDenied for
-     *     public lists where they are blocked, and what {@link AclHeaders#list} refuses
-     */
+ * Returns the ACL for a new object from the request headers, or null if it is private to the bucket owner. An anonymous write belongs to the bucket owner and keeps its requested grants.
+ * @throws io.cyxcloud.s3.core.S3Exception AccessControlListNotSupported, AccessDenied for a blocked public ACL, or any error from {@link AclHeaders#list}
+ */
     static @Nullable AccessList ofNew(S3Call call) {
         BucketAcls acls = call.acls();
         String owner = owner(call, acls);
@@ -44,12 +43,16 @@ final class ObjectAcls {
         return given ? acls.owner() : call.caller().ownerId();
     }
 
-    /** As it is stored: null for the bucket owner alone. */
+    /**
+ * Returns the stored form of an ACL, which is null if it is private to the bucket owner.
+ */
     static @Nullable AccessList written(AccessList list, BucketAcls acls) {
         return list.equals(AccessList.ofOwner(acls.owner())) ? null : list;
     }
 
-    /** The list that counts for an object, also where none is stored. */
+    /**
+ * Returns an object's effective ACL, even if none is stored.
+ */
     static AccessList ofFound(ObjectVersion version, BucketAcls acls) {
         AccessList list = version.acl();
         return list == null || !acls.ownership().listsCount()
@@ -58,10 +61,9 @@ final class ObjectAcls {
     }
 
     /**
-     * Refuses grants to the public in a bucket that blocks such.
-     *
-     * @throws io.cyxcloud.s3.core.S3Exception AccessDenied
-     */
+ * Rejects public grants if the bucket blocks public ACLs.
+ * @throws io.cyxcloud.s3.core.S3Exception AccessDenied
+ */
     static void requireAllowed(S3Call call, String bucket, List<Grant> grants) {
         boolean blocked =
                 grants.stream().anyMatch(Grant::isPublic)

@@ -15,20 +15,23 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 
-/** Stores and reads the bytes of objects: small ones in the log, others on the nodes. */
+/**
+ * Stores and reads object data. Small bodies are stored inline in the event log, larger ones on storage nodes.
+ */
 final class ObjectBodies {
     private ObjectBodies() {}
 
-    /** A copy's source, joined to what stores it. */
+    /**
+ * Consumes the source data of a copy.
+ */
     interface Store<T> {
         T from(BodySource source) throws IOException;
     }
 
     /**
-     * Stores a body.
-     *
-     * @param lengthBytes {@link RequestBody#UNKNOWN_LENGTH} where it shows its end itself
-     */
+ * Stores a body.
+ * @param lengthBytes the body length, or {@link RequestBody#UNKNOWN_LENGTH} to read until the end
+ */
     static ObjectBody store(
             Backend backend, StorageClass storageClass, BodySource body, long lengthBytes)
             throws IOException {
@@ -39,18 +42,20 @@ final class ObjectBodies {
             return new ObjectBody.Streamed(
                     List.of(storeStream(backend, storageClass, body, lengthBytes)));
         }
-        // a class that takes no streams takes nothing: what is refused must not depend on the size
+        // reject inline bodies too if the class is not writable, so the outcome does not depend on size
         backend.writer().requireWritable(storageClass);
         ByteBuffer small = ByteBuffer.allocate((int) lengthBytes);
         while (small.hasRemaining()) {
             if (body.read(small) < 0) {
-                throw new EOFException("the body is shorter than announced");
+                throw new EOFException("the body is shorter than its declared length");
             }
         }
         return backend.inline().seal(small.array());
     }
 
-    /** The log is not bound to a region: what is, does not travel in it. */
+    /**
+ * Returns the inline size limit. It is 0 for region-bound data, because the event log is not bound to a region.
+ */
     private static int inlineBytesMax(Backend backend, StorageClass storageClass) {
         return storageClass.datacenters().isEmpty() ? backend.inlineSizeBytesMax() : 0;
     }
@@ -71,7 +76,9 @@ final class ObjectBodies {
                 List.of(storeStream(backend, storageClass, whole, StreamWriter.UNKNOWN_LENGTH)));
     }
 
-    /** A body of which the first bytes were read. */
+    /**
+ * Replays bytes that were already read, then continues with the rest of the body.
+ */
     private record Rejoined(ByteBuffer first, BodySource rest) implements BodySource {
         @Override
         public int read(ByteBuffer into) throws IOException {
@@ -84,7 +91,9 @@ final class ObjectBodies {
         }
     }
 
-    /** Moves as many bytes as both have room for, and tells how many. */
+    /**
+ * Transfers as many bytes as possible between two buffers and returns the count.
+ */
     static int move(ByteBuffer from, ByteBuffer into) {
         int count = Math.min(from.remaining(), into.remaining());
         into.put(into.position(), from, from.position(), count);
@@ -93,7 +102,9 @@ final class ObjectBodies {
         return count;
     }
 
-    /** Stores a body as a stream whatever its size, as parts are. */
+    /**
+ * Stores a body as a stream regardless of its size. Parts are always stored this way.
+ */
     static StreamManifest storeStream(
             Backend backend, StorageClass storageClass, BodySource body, long lengthBytes)
             throws IOException {
@@ -116,7 +127,9 @@ final class ObjectBodies {
         }
     }
 
-    /** Reads a range on a thread of its own while {@code store} takes it in. */
+    /**
+ * Reads a range on a separate thread while {@code store} consumes it.
+ */
     static <T> T copy(Backend backend, ObjectBody body, long offset, long length, Store<T> store)
             throws IOException {
         Pipe pipe = new Pipe();
@@ -138,7 +151,7 @@ final class ObjectBodies {
         try {
             read(backend, body, offset, length, pipe);
         } catch (IOException | RuntimeException | Error e) {
-            failure = e; // thrown again by the side that stores
+            failure = e; // rethrown on the consuming side
         } finally {
             pipe.end(failure);
         }

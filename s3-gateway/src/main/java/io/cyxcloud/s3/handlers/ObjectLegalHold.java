@@ -5,7 +5,9 @@ import io.cyxcloud.s3.core.LockGrammar;
 import io.cyxcloud.s3.core.ObjectNames;
 import java.io.IOException;
 
-/** GetObjectLegalHold and PutObjectLegalHold. */
+/**
+ * Handles GetObjectLegalHold and PutObjectLegalHold.
+ */
 final class ObjectLegalHold implements OperationHandler {
     private static final int DOCUMENT_BYTES_MAX = 64 << 10;
 

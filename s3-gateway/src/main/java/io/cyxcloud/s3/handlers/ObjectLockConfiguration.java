@@ -9,7 +9,9 @@ import io.cyxcloud.s3.core.S3Error;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** GetObjectLockConfiguration and PutObjectLockConfiguration. */
+/**
+ * Handles GetObjectLockConfiguration and PutObjectLockConfiguration.
+ */
 final class ObjectLockConfiguration implements OperationHandler {
     private static final int DOCUMENT_BYTES_MAX = 64 << 10;
 

@@ -19,9 +19,13 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What GetObject and HeadObject have in common: everything but the bytes. */
+/**
+ * The logic that GetObject and HeadObject share: everything except sending the data.
+ */
 final class ObjectReads {
-    /** An answer without its bytes; {@code offset} is where they begin in the object. */
+    /**
+ * A response without its data. {@code offset} is the position of the first byte within the object.
+ */
     record Answer(
             int status,
             Map<String, String> headers,
@@ -32,7 +36,9 @@ final class ObjectReads {
 
     private ObjectReads() {}
 
-    /** The object that the call names, as it is or, when the call says so, as it was. */
+    /**
+ * Looks up and authorizes the request's object, as of a past time if requested.
+ */
     static VersionParameter.Found found(S3Call call) {
         OptionalLong asOf = AsOf.of(call);
         VersionParameter.Found found =
@@ -50,11 +56,9 @@ final class ObjectReads {
     }
 
     /**
-     * Judges conditions and range.
-     *
-     * @throws io.cyxcloud.s3.core.S3Exception NoSuchKey, NoSuchVersion, PreconditionFailed,
-     *     InvalidRange, InvalidPart
-     */
+ * Evaluates preconditions and the range, and builds the response headers.
+ * @throws io.cyxcloud.s3.core.S3Exception NoSuchKey, NoSuchVersion, PreconditionFailed, InvalidRange, InvalidPart
+ */
     static Answer answer(S3Call call) {
         if (call.headers().has(AskedEncryption.METHOD)) {
             throw Parameters.invalid(
@@ -64,7 +68,7 @@ final class ObjectReads {
         }
         VersionParameter.Found found = found(call);
         ObjectVersion version = found.row().version();
-        if (call.query().has("partNumber")) { // S3 says that there is none before it wants a key
+        if (call.query().has("partNumber")) { // S3 reports an invalid part number before a missing encryption key
             var _ = part(version, Parameters.partNumber(call.query()), new TreeMap<>());
         }
         BodyKey key = BodyKey.ofFound(call, version);
@@ -165,7 +169,9 @@ final class ObjectReads {
         };
     }
 
-    /** The range of a part: a stream each, when a multipart upload made the object. */
+    /**
+ * Returns the byte range of a part. Each part of a multipart object is one stream.
+ */
     private static ByteRange part(ObjectVersion version, int number, Map<String, String> headers) {
         boolean multipart = version.etag().contains("-");
         if (multipart && version.body() instanceof ObjectBody.Streamed streamed) {
@@ -178,7 +184,7 @@ final class ObjectReads {
                                 .sum();
                 long length = streamed.streams().get(number - 1).lengthBytes();
                 return length == 0
-                        ? new ByteRange.Whole() // only an object of one empty part has such
+                        ? new ByteRange.Whole() // only possible for an object with a single empty part
                         : new ByteRange.Part(first, first + length - 1);
             }
         } else if (number == 1) {
@@ -189,7 +195,9 @@ final class ObjectReads {
         throw S3Error.INVALID_PART.failure("The requested partnumber is not satisfiable");
     }
 
-    /** Those of the object, or of the part that is asked for. */
+    /**
+ * Adds the checksums of the object, or of the requested part.
+ */
     private static void checksums(S3Call call, ObjectVersion version, Map<String, String> headers) {
         if (!"ENABLED".equalsIgnoreCase(call.headers().first("x-amz-checksum-mode"))) {
             return;
@@ -207,7 +215,9 @@ final class ObjectReads {
                 });
     }
 
-    /** The response-* parameters, which only a signed link may have. */
+    /**
+ * Applies the response-* parameters, which only signed requests may use.
+ */
     private static void override(S3Call call, Map<String, String> headers) {
         for (String name :
                 new String[] {

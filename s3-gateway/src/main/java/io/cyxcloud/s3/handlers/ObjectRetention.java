@@ -7,7 +7,9 @@ import io.cyxcloud.s3.core.ObjectNames;
 import io.cyxcloud.s3.core.S3Error;
 import java.io.IOException;
 
-/** GetObjectRetention and PutObjectRetention. */
+/**
+ * Handles GetObjectRetention and PutObjectRetention.
+ */
 final class ObjectRetention implements OperationHandler {
     private static final int DOCUMENT_BYTES_MAX = 64 << 10;
 
@@ -44,7 +46,9 @@ final class ObjectRetention implements OperationHandler {
         return Reply.empty(200);
     }
 
-    /** Refuses what needs a bucket with object lock in one without. */
+    /**
+ * Rejects the request unless the bucket has object lock enabled.
+ */
     static void requireLock(S3Call call) {
         if (!BucketVersions.rules(call).objectLock()) {
             throw S3Error.INVALID_REQUEST.failure("Bucket is missing Object Lock Configuration");

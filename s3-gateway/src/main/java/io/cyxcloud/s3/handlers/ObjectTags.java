@@ -8,7 +8,9 @@ import io.cyxcloud.s3.core.Tagging;
 import java.io.IOException;
 import java.util.Map;
 
-/** GetObjectTagging, PutObjectTagging and DeleteObjectTagging. */
+/**
+ * Handles GetObjectTagging, PutObjectTagging and DeleteObjectTagging.
+ */
 final class ObjectTags implements OperationHandler {
     private static final int DOCUMENT_BYTES_MAX = 64 << 10;
 

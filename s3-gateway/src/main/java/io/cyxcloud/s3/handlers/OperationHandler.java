@@ -2,12 +2,13 @@ package io.cyxcloud.s3.handlers;
 
 import java.io.IOException;
 
-/** One operation. Blocks; thread-safe. */
+/**
+ * Handles one S3 operation. Implementations block and are thread-safe.
+ */
 interface OperationHandler {
     /**
-     * Does it.
-     *
-     * @throws io.cyxcloud.s3.core.S3Exception when it is refused
-     */
+ * Executes the request and returns its response.
+ * @throws io.cyxcloud.s3.core.S3Exception if the request is rejected
+ */
     Reply handle(S3Call call) throws IOException;
 }

@@ -11,11 +11,15 @@ import io.cyxcloud.s3.core.S3Error;
 import io.cyxcloud.s3.core.S3Exception;
 import org.jspecify.annotations.Nullable;
 
-/** Parameters that several operations share. */
+/**
+ * Parses the request parameters that several operations share.
+ */
 final class Parameters {
     private Parameters() {}
 
-    /** A non-negative number from the query, at most {@code max}. */
+    /**
+ * Parses a non-negative query parameter, capped at and defaulting to {@code max}.
+ */
     static int count(Query query, String name, int max) {
         String text = query.first(name);
         if (text == null || text.isEmpty()) {
@@ -27,7 +31,7 @@ final class Parameters {
                 return Math.min(value, max);
             }
         } catch (NumberFormatException e) {
-            // answered below
+            // reported below
         }
         throw invalid(name, text, "Provided " + name + " not an integer or within integer range");
     }
@@ -37,7 +41,9 @@ final class Parameters {
         return value == null ? "" : value;
     }
 
-    /** Whether keys go URL-encoded. */
+    /**
+ * Returns whether keys in the response must be URL-encoded.
+ */
     static boolean urlEncoded(Query query) {
         String encoding = query.first("encoding-type");
         if (encoding != null && !encoding.equals("url")) {
@@ -64,7 +70,7 @@ final class Parameters {
                 return number;
             }
         } catch (NumberFormatException e) {
-            // answered below
+            // reported below
         }
         throw invalid(
                 "partNumber",
@@ -87,7 +93,9 @@ final class Parameters {
                                 .with("StorageClassRequested", name));
     }
 
-    /** {@code If-None-Match} and {@code If-Match} of a write, each with an ETag or a star. */
+    /**
+ * Parses a write's {@code If-None-Match} or {@code If-Match}, each with one ETag or {@code *}.
+ */
     static WriteCondition writeCondition(Headers headers) {
         String ifNoneMatch = headers.first("if-none-match");
         String ifMatch = headers.first("if-match");

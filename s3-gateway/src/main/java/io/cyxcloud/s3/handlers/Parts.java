@@ -12,11 +12,15 @@ import io.cyxcloud.s3.core.ChecksumAlgorithm;
 import io.cyxcloud.s3.core.S3Error;
 import org.jspecify.annotations.Nullable;
 
-/** What the operations on parts have in common. */
+/**
+ * Helpers that the multipart upload operations share.
+ */
 final class Parts {
     private Parts() {}
 
-    /** The upload and a page of its parts, when it goes on. */
+    /**
+ * Returns an in-progress upload and a page of its parts, or throws NoSuchUpload.
+ */
     static PartPage page(
             S3Call call, BucketId bucket, UploadId upload, int afterPart, int partsMax) {
         return call.backend()
@@ -26,12 +30,16 @@ final class Parts {
                         () -> S3Error.NO_SUCH_UPLOAD.failure().with("UploadId", upload.toString()));
     }
 
-    /** The upload itself. */
+    /**
+ * Returns an in-progress upload without its parts.
+ */
     static UploadRow row(S3Call call, BucketId bucket, UploadId upload) {
         return page(call, bucket, upload, 0, 0).upload();
     }
 
-    /** The checksum that every part has; null when the upload was created without one. */
+    /**
+ * Returns the checksum algorithm of all parts, or null if the upload was created without one.
+ */
     static @Nullable ChecksumAlgorithm algorithm(ObjectTemplate template) {
         UploadChecksum checksum = template.checksum();
         return checksum == null ? null : ChecksumAlgorithm.ofName(checksum.algorithm());

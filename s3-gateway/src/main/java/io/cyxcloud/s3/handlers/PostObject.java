@@ -22,11 +22,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * POST Object: the upload by a form, as web pages send it. What comes before the file says who
- * allows it and what it is to be; then it is a PutObject like any other.
+ * Handles POST Object, the browser form upload. The fields before the file carry the authorization and metadata. The upload is then dispatched as a PutObject.
  */
 final class PostObject implements OperationHandler {
-    /** S3's limit of all that comes before the file. */
+    /**
+ * S3's limit on the total size of the fields before the file.
+ */
     private static final int FIELDS_BYTES_MAX = 20 * 1024;
 
     private static final String BUCKET = "bucket";
@@ -82,7 +83,9 @@ final class PostObject implements OperationHandler {
         return answer(call, fields, key, written);
     }
 
-    /** Reads up to the file. */
+    /**
+ * Reads the fields that precede the file.
+ */
     private static PostFields fields(FormData form) throws IOException {
         PostFields.Builder fields = new PostFields.Builder();
         int left = FIELDS_BYTES_MAX;
@@ -106,7 +109,9 @@ final class PostObject implements OperationHandler {
         }
     }
 
-    /** What the file may come to, when the policy allows the form at all. */
+    /**
+ * Checks the form against its policy and returns the allowed file size.
+ */
     private static SizeRange allowed(S3Call call, PostFields fields, String bucket) {
         String named = fields.first(BUCKET);
         if (named != null && !named.equals(bucket)) {
@@ -155,7 +160,9 @@ final class PostObject implements OperationHandler {
         return (bucket.endsWith("/") ? bucket : bucket + "/") + UriCodec.encodePath(key);
     }
 
-    /** Where the page wants to go on; null when it does not say, or says no address. */
+    /**
+ * Returns the success redirect URL, or null if the form specifies no valid one.
+ */
     private static @Nullable String redirect(
             PostFields fields, String bucket, String key, String etag) {
         String wanted = fields.first("success_action_redirect");

@@ -11,7 +11,9 @@ import io.cyxcloud.s3.core.policy.BucketAcls;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** PutBucketAcl and PutObjectAcl. */
+/**
+ * Handles PutBucketAcl and PutObjectAcl.
+ */
 final class PutAcl implements OperationHandler {
     private static final int DOCUMENT_BYTES_MAX = 64 << 10;
 
@@ -49,7 +51,9 @@ final class PutAcl implements OperationHandler {
         return new Reply.Empty(200, found.header());
     }
 
-    /** The list, from the headers or else the body. */
+    /**
+ * Reads the requested ACL from either the headers or the body.
+ */
     private static AccessList asked(S3Call call, BucketAcls acls, String owner) throws IOException {
         byte[] document = call.document(DOCUMENT_BYTES_MAX);
         if (!acls.ownership().listsCount()) {

@@ -6,8 +6,7 @@ import io.cyxcloud.s3.core.api.S3Api;
 import java.io.IOException;
 
 /**
- * PutBucketRequestPayment and PutBucketAccelerateConfiguration: owners pay, and nothing is
- * accelerated. To say so changes nothing, and what differs from it is not there.
+ * Handles PutBucketRequestPayment and PutBucketAccelerateConfiguration. The bucket owner always pays and acceleration is always off. Setting those values is a no-op; the alternatives return NotImplemented.
  */
 final class PutBucketSetting implements OperationHandler {
     private static final int DOCUMENT_BYTES_MAX = 4 << 10;

@@ -20,7 +20,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** PutObject: the bytes first, then the one command that makes them an object. */
+/**
+ * Handles PutObject. Stores the data first, then commits the object with a single command.
+ */
 final class PutObject implements OperationHandler {
     @Override
     public Reply handle(S3Call call) throws IOException {
@@ -83,7 +85,9 @@ final class PutObject implements OperationHandler {
                 : WriteMethod.PUT;
     }
 
-    /** The checksums of what came, as headers. */
+    /**
+ * Converts the computed checksums to response headers.
+ */
     static Map<String, String> checksumHeaders(Map<String, String> checksums) {
         Map<String, String> headers = new TreeMap<>();
         checksums.forEach((name, value) -> {

@@ -12,8 +12,7 @@ import io.cyxcloud.s3.core.Credentials;
 import java.util.List;
 
 /**
- * Whether buckets and their owners may hold more. What is stored is asked for again after {@link
- * Remembered#TIME}; until then, what other gateways let in is not known. Thread-safe.
+ * Enforces bucket and owner storage quotas. Usage is reloaded after {@link Remembered#TIME}; until then, writes through other gateways are not counted. Thread-safe.
  */
 final class Quotas {
     private static final int BUCKETS_MAX = 10_000;
@@ -30,10 +29,9 @@ final class Quotas {
     }
 
     /**
-     * Lets more into a bucket.
-     *
-     * @throws io.cyxcloud.s3.core.S3Exception QuotaExceeded
-     */
+ * Counts a write against the quotas of the bucket and its owner.
+ * @throws io.cyxcloud.s3.core.S3Exception QuotaExceeded
+ */
     void take(BucketRow bucket, StoredSize more) {
         ofBuckets.of(bucket, () -> room(bucket)).take(more);
         String owner = bucket.owner();

@@ -5,27 +5,35 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What an operation answers; header names as they go on the wire. */
+/**
+ * The response to an S3 operation. Header names are spelled as they are sent.
+ */
 public sealed interface Reply {
     int status();
 
     Map<String, String> headers();
 
-    /** No body. A Content-Length among the headers is that of the body that GET would have. */
+    /**
+ * A response without a body. A Content-Length header gives the length that a GET would return.
+ */
     record Empty(int status, Map<String, String> headers) implements Reply {
         public Empty {
             headers = Map.copyOf(headers);
         }
     }
 
-    /** A document: XML, where its Content-Type does not say something else. */
+    /**
+ * A text response. The content type is XML unless a Content-Type header is set.
+ */
     record Document(int status, Map<String, String> headers, String text) implements Reply {
         public Document {
             headers = Map.copyOf(headers);
         }
     }
 
-    /** The bytes of an object. The head goes out with the first of them. */
+    /**
+ * A response with object data. The headers are sent with the first byte.
+ */
     record Content(int status, Map<String, String> headers, long lengthBytes, Body body)
             implements Reply {
         public Content {
@@ -33,12 +41,16 @@ public sealed interface Reply {
         }
     }
 
-    /** Writes exactly as many bytes as were announced, or throws. */
+    /**
+ * Writes exactly the declared number of bytes, or throws.
+ */
     interface Body {
         void writeTo(BodySink sink) throws IOException;
     }
 
-    /** The same with more headers. */
+    /**
+ * Returns a copy with additional headers.
+ */
     default Reply with(Map<String, String> more) {
         if (more.isEmpty()) {
             return this;
@@ -53,7 +65,9 @@ public sealed interface Reply {
         };
     }
 
-    /** The same with another status. */
+    /**
+ * Returns a copy with a different status.
+ */
     default Reply withStatus(int other) {
         return switch (this) {
             case Empty empty -> new Empty(other, empty.headers);

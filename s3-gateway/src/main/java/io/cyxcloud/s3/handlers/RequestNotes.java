@@ -9,8 +9,7 @@ import io.cyxcloud.s3.core.SigV4;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was found out about a request by the time it ended, however it did; each is null when the
- * request was refused before that was known. For one thread.
+ * Collects facts about a request for reporting when it ends, whether or not it succeeds. A value is null if the request was rejected before the value was known. Not thread-safe.
  */
 public final class RequestNotes {
     private final String requestId;
@@ -23,7 +22,9 @@ public final class RequestNotes {
         this.requestId = requestId;
     }
 
-    /** As the answer has it. */
+    /**
+ * Returns the request id that is sent in the response.
+ */
     public String requestId() {
         return requestId;
     }
@@ -36,12 +37,16 @@ public final class RequestNotes {
         return resource;
     }
 
-    /** Null as well when nobody signed it. */
+    /**
+ * Returns the authenticated sender, or null if the request is anonymous or not yet authenticated.
+ */
     public @Nullable Credential sender() {
         return sender;
     }
 
-    /** The first counts: a form is answered as another operation. */
+    /**
+ * Keeps the first operation, because POST Object is dispatched again as PutObject.
+ */
     void note(Operation found) {
         operation = operation == null ? found : operation;
     }
@@ -50,7 +55,9 @@ public final class RequestNotes {
         resource = found;
     }
 
-    /** Whose signature holds. */
+    /**
+ * Records the authenticated sender.
+ */
     public void note(Credential found) {
         sender = found;
     }
@@ -65,17 +72,18 @@ public final class RequestNotes {
     }
 
     /**
-     * Counts the request as its sender's, once: a form is answered as another operation.
-     *
-     * @throws io.cyxcloud.s3.core.S3Exception SlowDown
-     */
+ * Counts the request against its sender's limits, only once even if it is dispatched again.
+ * @throws io.cyxcloud.s3.core.S3Exception SlowDown
+ */
     void begin(KeyLimits limits) {
         if (sender != null && end == null) {
             end = limits.begin(sender.accessKey(), System.nanoTime());
         }
     }
 
-    /** The request has ended. */
+    /**
+ * Releases the request's slot in its sender's limits.
+ */
     public void end() {
         if (end != null) {
             end.run();

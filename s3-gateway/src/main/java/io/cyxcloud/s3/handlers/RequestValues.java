@@ -16,17 +16,20 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a policy's conditions see of a request.
- *
- * @param nowMs Unix ms
- * @param need the action they are asked about
+ * Supplies the condition key values of an S3 request.
+ * @param nowMs the request time in Unix ms
+ * @param need the permission being evaluated
  */
 record RequestValues(RequestHead head, Requester requester, Peer peer, long nowMs, Need need)
         implements ConditionValues {
-    /** What a part, which cannot say it, is taken to say. */
+    /**
+ * The ACL that conditions see for a part, which cannot specify one.
+ */
     private static final String OWNERS_ACL = "bucket-owner-full-control";
 
-    /** What an upload says for all of its parts. */
+    /**
+ * The keys that CreateMultipartUpload fixes for all parts.
+ */
     private static final Set<ConditionKey> ENCRYPTION =
             EnumSet.of(
                     ConditionKey.SERVER_SIDE_ENCRYPTION,
@@ -40,7 +43,9 @@ record RequestValues(RequestHead head, Requester requester, Peer peer, long nowM
                     Action.LIST_BUCKET_AS_OF,
                     Action.LIST_BUCKET_MULTIPART_UPLOADS);
 
-    /** Heed what headers say of an object or of who may use it. */
+    /**
+ * The actions that use request headers to set object properties or access.
+ */
     private static final Set<Action> HEEDING =
             EnumSet.of(
                     Action.PUT_OBJECT,
@@ -73,7 +78,7 @@ record RequestValues(RequestHead head, Requester requester, Peer peer, long nowM
             case DELIMITER -> parameter("delimiter");
             case MAX_KEYS ->
                     need.action() == Action.LIST_BUCKET_MULTIPART_UPLOADS
-                            ? null // it has a limit of another name
+                            ? null // this listing uses max-uploads instead
                             : parameter("max-keys");
             case PREFIX -> need.prefix() != null ? need.prefix() : parameter("prefix");
             case EXISTING_OBJECT_TAG -> need.tags() == null ? null : need.tags().get(tag);
@@ -109,7 +114,9 @@ record RequestValues(RequestHead head, Requester requester, Peer peer, long nowM
                 && !hasTagsInHeader();
     }
 
-    /** Of an action that heeds it: what is not heeded must not meet a condition. */
+    /**
+ * Returns a header only if the action uses it. An ignored header must not satisfy a condition.
+ */
     private @Nullable String header(String name) {
         return heedsHeaders() ? head.headers().first(name) : null;
     }
@@ -118,12 +125,16 @@ record RequestValues(RequestHead head, Requester requester, Peer peer, long nowM
         return need.ofTarget() && HEEDING.contains(need.action());
     }
 
-    /** What a part cannot say, since its upload has said it. */
+    /**
+ * Returns a header, or null for a part, because CreateMultipartUpload already set the value.
+ */
     private @Nullable String ofNew(String name) {
         return isOfUpload() ? null : header(name);
     }
 
-    /** The same object is always named in the same way: bucket/key. */
+    /**
+ * Returns the copy source in the canonical form bucket/key.
+ */
     private @Nullable String copySource() {
         String said = header("x-amz-copy-source");
         if (said == null) {
@@ -133,14 +144,18 @@ record RequestValues(RequestHead head, Requester requester, Peer peer, long nowM
         return source.bucket() + "/" + source.key();
     }
 
-    /** A tag that the request gives the object. */
+    /**
+ * Returns the value of a tag that the request sets on the object.
+ */
     private @Nullable String tag(String tag) {
         return heedsHeaders() && hasTagsInHeader() && !isOfUpload()
                 ? Tagging.ofHeader(head.headers()).get(tag)
                 : null;
     }
 
-    /** Tags that a body or the source of a copy has are not known yet. */
+    /**
+ * Returns whether the tags come from a header. Tags in the body or on a copy source are not yet known.
+ */
     private boolean hasTagsInHeader() {
         boolean replaced =
                 "REPLACE".equals(head.headers().first("x-amz-tagging-directive"))
@@ -148,7 +163,9 @@ record RequestValues(RequestHead head, Requester requester, Peer peer, long nowM
         return replaced && !"tagging".equals(subresource());
     }
 
-    /** What its object gets came when the upload was created. */
+    /**
+ * Returns whether the request continues a multipart upload, whose object properties were set at creation.
+ */
     private boolean isOfUpload() {
         return "uploadId".equals(subresource());
     }
@@ -157,7 +174,9 @@ record RequestValues(RequestHead head, Requester requester, Peer peer, long nowM
         return S3Api.subresource(head.query());
     }
 
-    /** A parameter of a listing; the same name means nothing elsewhere. */
+    /**
+ * Returns a listing parameter, or null if the action is not a listing.
+ */
     private @Nullable String parameter(String name) {
         return need.ofTarget() && LISTING.contains(need.action()) ? head.query().first(name) : null;
     }

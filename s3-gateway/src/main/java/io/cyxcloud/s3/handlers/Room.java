@@ -7,14 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a quota leaves: of what was stored at a moment, and of what was let in since. Thread-safe.
+ * Tracks usage against one quota: a snapshot of the stored size plus the writes admitted since. Thread-safe.
  */
 final class Room {
     private final String whose;
     private final Quota quota;
     private StoredSize stored; // guarded by this
 
-    /** In something that may hold so much, and holds so much by now. */
     Room(String whose, Quota quota, StoredSize stored) {
         this.whose = whose;
         this.quota = quota;
@@ -22,17 +21,15 @@ final class Room {
     }
 
     /**
-     * Lets more in.
-     *
-     * @throws io.cyxcloud.s3.core.S3Exception QuotaExceeded
-     */
+ * Adds a write to the usage.
+ * @throws io.cyxcloud.s3.core.S3Exception QuotaExceeded
+ */
     synchronized void take(StoredSize more) {
         StoredSize then = stored.plus(more);
         if (isAbove(then.sizeBytes(), quota.sizeBytesMax())
                 || isAbove(then.objectCount(), quota.objectCountMax())) {
             throw S3Error.QUOTA_EXCEEDED.failure(
-                    "%s may hold %s. There are %d bytes in %d objects, and this would be more."
-                            .formatted(whose, text(), stored.sizeBytes(), stored.objectCount()));
+                    "%s may hold %s. Current usage is %d bytes in %d objects, and this request would exceed the quota.".formatted(whose, text(), stored.sizeBytes(), stored.objectCount()));
         }
         stored = then;
     }

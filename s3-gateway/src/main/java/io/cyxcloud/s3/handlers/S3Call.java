@@ -34,14 +34,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request, authenticated or from nobody in particular. No bucket comes out of it that the sender
- * may not use for what the request needs. One thread at a time.
- *
- * @param api the request members that its operation accepts
- * @param needs the actions that it needs to be allowed on the bucket it is addressed to
- * @param encryption what buckets have as default
- * @param quotas what they may hold
- * @param notes for whoever tells of it afterwards
+ * An authenticated or anonymous S3 request. Handlers obtain buckets through this class, which returns a bucket only if the sender has the required permissions on it. Used by one thread at a time.
+ * @param api the request members that the operation accepts
+ * @param needs the permissions that the request requires on its target bucket
+ * @param encryption the buckets' default encryption settings
+ * @param quotas the storage quota enforcer
+ * @param notes collects facts for reporting when the request ends
  */
 record S3Call(
         ApiOperation api,
@@ -62,7 +60,9 @@ record S3Call(
         return head.headers();
     }
 
-    /** Where it was sent to, without its query. */
+    /**
+ * Returns the request URL without its query.
+ */
     String url() {
         String host = headers().first("host");
         return (access.peer().secure() ? "https://" : "http://")
@@ -75,10 +75,9 @@ record S3Call(
     }
 
     /**
-     * Who signed it.
-     *
-     * @throws io.cyxcloud.s3.core.S3Exception AccessDenied when nobody did
-     */
+ * Returns the credential that signed the request.
+ * @throws io.cyxcloud.s3.core.S3Exception AccessDenied if the request is anonymous
+ */
     Credential caller() {
         return switch (signature) {
             case SigV4.Verified verified -> verified.credential();
@@ -107,12 +106,16 @@ record S3Call(
         return key;
     }
 
-    /** The bucket's id for calls about objects, which notice when it is gone. */
+    /**
+ * Returns the bucket id, possibly from the cache. Object calls detect a deleted bucket themselves.
+ */
     BucketId bucket() {
         return resolved(bucketName(), EXPECTED_OWNER, needs).bucket();
     }
 
-    /** The same of the bucket that is copied from, when the object there may be read. */
+    /**
+ * Returns the id of a copy's source bucket, if the sender may read the source object.
+ */
     BucketId sourceBucket(CopySource source) {
         return resolved(source.bucket(), EXPECTED_SOURCE_OWNER, List.of(readOf(source))).bucket();
     }
@@ -126,7 +129,9 @@ record S3Call(
                 .judgedOnceFound();
     }
 
-    /** Refuses to copy what was found, where its own access list or its tags do not allow it. */
+    /**
+ * Authorizes reading a copy source against its ACL and tags.
+ */
     void requireSourceFound(CopySource source, ObjectVersion found) {
         List<Need> read = List.of(readOf(source));
         BucketRow row = resolved(source.bucket(), EXPECTED_SOURCE_OWNER, read);
@@ -136,11 +141,9 @@ record S3Call(
     }
 
     /**
-     * Refuses what the sender may not do with an object that was found, by its own access list and
-     * its tags.
-     *
-     * @throws io.cyxcloud.s3.core.S3Exception AccessDenied
-     */
+ * Authorizes the request against the ACL and tags of the object that was looked up.
+ * @throws io.cyxcloud.s3.core.S3Exception AccessDenied
+ */
     void requireFound(ObjectVersion found) {
         requireFound(found.acl(), found.tags());
     }
@@ -168,7 +171,9 @@ record S3Call(
         return Stream.concat(Stream.of(found.row().version().tags()), found.latestTags().stream());
     }
 
-    /** Whether the sender may also perform {@code action} on the object that was found. */
+    /**
+ * Returns whether the sender may also perform {@code action} on the object that was found.
+ */
     boolean allows(Action action, VersionParameter.Found found) {
         BucketRow row = resolved(bucketName(), EXPECTED_OWNER, needs);
         Need need = Need.onObject(action, key(), query().first("versionId"));
@@ -187,35 +192,42 @@ record S3Call(
         }
     }
 
-    /** How new objects in the bucket are encrypted where nothing is said of it. */
+    /**
+ * Returns the bucket's default encryption for new objects.
+ */
     AskedEncryption defaultEncryption() {
         return encryption.of(resolved(bucketName(), EXPECTED_OWNER, needs));
     }
 
-    /** A storage class as the bucket's region has it. */
+    /**
+ * Binds a storage class to the bucket's region.
+ */
     StorageClass inRegion(StorageClass rules) {
         BucketRow row = resolved(bucketName(), EXPECTED_OWNER, needs);
         return backend.regions().bind(rules, row.location());
     }
 
     /**
-     * Refuses what the bucket or its owner have no room for.
-     *
-     * @param objectCount new versions
-     * @throws io.cyxcloud.s3.core.S3Exception QuotaExceeded
-     */
+ * Counts a write against the quotas of the bucket and its owner.
+ * @param objectCount the number of new versions
+ * @throws io.cyxcloud.s3.core.S3Exception QuotaExceeded
+ */
     void requireRoom(int objectCount, long sizeBytes) {
         quotas.take(
                 resolved(bucketName(), EXPECTED_OWNER, needs),
                 new StoredSize(objectCount, sizeBytes));
     }
 
-    /** What access lists give in the bucket. */
+    /**
+ * Returns the bucket's ACL settings.
+ */
     BucketAcls acls() {
         return access.acls(resolved(bucketName(), EXPECTED_OWNER, needs));
     }
 
-    /** Whose something in the bucket is, by what is written of it: null for the bucket owner's. */
+    /**
+ * Returns a function that resolves an object's stored owner id, where null means the bucket owner.
+ */
     Function<@Nullable String, Owner> owners() {
         BucketAcls acls = acls();
         return written ->
@@ -226,7 +238,9 @@ record S3Call(
                                         : written);
     }
 
-    /** Refuses to give the copy the tags of its source, unless both may be done. */
+    /**
+ * Requires permission to read the source's tags and to set them on the copy.
+ */
     void requireTagsCopied(CopySource source, Map<String, String> tags) {
         VersionName version = source.version();
         Need read =
@@ -241,19 +255,17 @@ record S3Call(
     }
 
     /**
-     * Refuses what the sender may not do in the bucket that the request is addressed to.
-     *
-     * @throws io.cyxcloud.s3.core.S3Exception AccessDenied, NoSuchBucket
-     */
+ * Requires the given permissions on the request's bucket.
+ * @throws io.cyxcloud.s3.core.S3Exception AccessDenied, NoSuchBucket
+ */
     void require(List<Need> more) {
         var _ = resolved(bucketName(), EXPECTED_OWNER, more);
     }
 
     /**
-     * Refuses what the sender's own policies deny, where there is no bucket to ask.
-     *
-     * @throws io.cyxcloud.s3.core.S3Exception AccessDenied
-     */
+ * Requires that the sender's identity policies do not deny the request. Used when no bucket policy applies.
+ * @throws io.cyxcloud.s3.core.S3Exception AccessDenied
+ */
     void requireUndenied() {
         String bucket = resource.bucket();
         if (access.denies(bucket == null ? "*" : bucket, needs)) {
@@ -262,11 +274,8 @@ record S3Call(
     }
 
     /**
-     * What a sender who may not list a bucket is told of an object that is not there: nothing.
-     *
-     * @param bucket of the object
-     * @param key of the object
-     */
+ * Replaces NoSuchKey or NoSuchVersion with AccessDenied if the sender may not list the bucket.
+ */
     S3Exception hiding(S3Exception missing, String bucket, String key) {
         boolean tells =
                 missing.error() != S3Error.NO_SUCH_KEY
@@ -277,7 +286,9 @@ record S3Call(
                 : S3Error.ACCESS_DENIED.failure();
     }
 
-    /** The bucket as it is now. */
+    /**
+ * Returns the bucket's current row, bypassing the cache.
+ */
     BucketRow bucketRow() {
         String name = bucketName();
         ObjectNames.checkBucket(name);
@@ -285,9 +296,8 @@ record S3Call(
     }
 
     /**
-     * A bucket that this gateway remembers, or, when the caller may not use that one, as it is now:
-     * another owner may have made a bucket of that name since.
-     */
+ * Returns the cached bucket row. If that row denies access, reads the current one, because another owner may have re-created the bucket.
+ */
     private BucketRow resolved(String name, String expectedOwner, List<Need> asked) {
         ObjectNames.checkBucket(name);
         BucketRow row = backend.metadata().resolve(name).orElse(null);
@@ -315,17 +325,23 @@ record S3Call(
         return (expected == null || expected.equals(row.owner())) && access.allows(row, asked);
     }
 
-    /** The body as an upload, to be checked by its {@link Upload#finish}. */
+    /**
+ * Returns the body as an upload. The caller must verify it with {@link Upload#finish}.
+ */
     Upload upload() {
         return Upload.of(body, headers(), signature);
     }
 
-    /** A small body, checked. */
+    /**
+ * Reads and verifies a small body.
+ */
     byte[] document(int bytesMax) throws java.io.IOException {
         return read(upload(), bytesMax);
     }
 
-    /** The same where the headers' S3 checksum is not this body's, but the object's. */
+    /**
+ * Like {@link #document}, for a request whose checksum header describes the object rather than the body.
+ */
     byte[] documentAboutChecksum(int bytesMax) throws java.io.IOException {
         return read(Upload.withoutChecksum(body, headers(), signature), bytesMax);
     }

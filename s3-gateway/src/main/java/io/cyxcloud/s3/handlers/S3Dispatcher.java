@@ -30,11 +30,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * From a request to its reply: authenticate, find the operation, see whether it is allowed, do it.
- * Thread-safe.
+ * Authenticates a request, resolves and authorizes its operation, and runs the handler. Thread-safe.
  */
 public final class S3Dispatcher {
-    /** What no policy opens to senders without a signature, as at S3. */
+    /**
+ * The operations that no policy can allow to anonymous senders, as in S3.
+ */
     private static final Set<Operation> SOMEBODYS =
             EnumSet.of(
                     Operation.LIST_BUCKETS,
@@ -43,11 +44,15 @@ public final class S3Dispatcher {
                     Operation.COPY_OBJECT,
                     Operation.UPLOAD_PART_COPY);
 
-    /** What is about no bucket that there is, and forms, which say later what they want. */
+    /**
+ * The operations that have no existing bucket, and POST Object, which is authorized after its form is read.
+ */
     private static final Set<Operation> UNADDRESSED =
             EnumSet.of(Operation.LIST_BUCKETS, Operation.CREATE_BUCKET, Operation.POST_OBJECT);
 
-    /** What changes who may do what. */
+    /**
+ * The operations that change a bucket's access rules.
+ */
     private static final Set<Operation> ABOUT_ACCESS =
             EnumSet.of(
                     Operation.BUCKET_POLICY,
@@ -73,10 +78,9 @@ public final class S3Dispatcher {
     }
 
     /**
-     * The same with another service at the endpoint.
-     *
-     * @param accounts null where there is none
-     */
+ * Creates a dispatcher that also serves an account API on the same endpoint.
+ * @param accounts the account API, or null
+ */
     public S3Dispatcher(
             Addressing addressing,
             Backend backend,
@@ -101,13 +105,11 @@ public final class S3Dispatcher {
     }
 
     /**
-     * Answers a request; blocks for as long as it takes.
-     *
-     * @param peer where it came from
-     * @param notes gets what is found out, also when the request is refused
-     * @throws io.cyxcloud.s3.core.S3Exception when it is refused; {@link Failures#answer} knows the
-     *     other exceptions
-     */
+ * Handles a request and returns its response. Blocks until done.
+ * @param peer the client connection
+ * @param notes receives facts about the request, even if it is rejected
+ * @throws io.cyxcloud.s3.core.S3Exception if the request is rejected; {@link Failures#answer} maps other exceptions to S3 errors
+ */
     public Reply answer(RequestHead head, RequestBody body, Peer peer, RequestNotes notes)
             throws IOException {
         String host = head.headers().first("host");
@@ -133,7 +135,7 @@ public final class S3Dispatcher {
             if (refused == null) {
                 throw e;
             }
-            throw refused.withHeaders(merged(refused.headers(), forPages)); // pages see errors, too
+            throw refused.withHeaders(merged(refused.headers(), forPages)); // error responses need CORS headers too
         }
     }
 
@@ -147,7 +149,7 @@ public final class S3Dispatcher {
             return cors.preflight(head, resource);
         }
         Reply page = websites.answer(head, bucket, path, body, peer, notes);
-        notes.note(resource); // not what was shown instead
+        notes.note(resource); // report the requested path, not the index or error document
         return page.with(cors.headers(head, resource));
     }
 
@@ -200,7 +202,9 @@ public final class S3Dispatcher {
                 : body.lengthBytes();
     }
 
-    /** Refuses a sender before anything is done: the handlers' own look-ups come too late. */
+    /**
+ * Authorizes the request before its handler runs. The handlers' own bucket lookups would be too late.
+ */
     private static void admit(S3Call call, Operation operation) {
         if (SOMEBODYS.contains(operation)) {
             var _ = call.caller();
@@ -251,7 +255,9 @@ public final class S3Dispatcher {
         };
     }
 
-    /** All but that of forms, which needs this dispatcher. */
+    /**
+ * Creates an operation's handler. The constructor replaces POST Object's, which needs this dispatcher.
+ */
     private static OperationHandler handler(Operation operation) {
         return switch (operation) {
             case LIST_BUCKETS -> new ListBuckets();

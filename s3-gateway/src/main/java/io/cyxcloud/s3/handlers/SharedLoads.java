@@ -28,7 +28,9 @@ final class SharedLoads<T> {
         this.nowNs = nowNs;
     }
 
-    /** The cached value; blocks while this or another caller loads it. */
+    /**
+ * Returns the cached value. Blocks while this or another caller loads it.
+ */
     T of(String key, Supplier<T> load) {
         CompletableFuture<Loaded<T>> shared;
         boolean loading;

@@ -6,9 +6,7 @@ import io.cyxcloud.s3.core.RequestHead;
 import io.cyxcloud.s3.core.S3Error;
 
 /**
- * Whether a request may be answered from what metadata has folded, without waiting for the log:
- * {@code x-cyx-stale-ok: true} on GetObject, HeadObject and both ListObjects. Elsewhere the header
- * is passed over: a write and its conditions are never decided on stale state.
+ * Parses {@code x-cyx-stale-ok: true}, which lets GetObject, HeadObject and both ListObjects versions read metadata without waiting for the fold to catch up with the log. Other operations ignore the header: writes and their conditions are never decided on stale state.
  */
 final class StaleOk {
     static final String HEADER = "x-cyx-stale-ok";
@@ -16,11 +14,9 @@ final class StaleOk {
     private StaleOk() {}
 
     /**
-     * Whether it may.
-     *
-     * @throws io.cyxcloud.s3.core.S3Exception InvalidArgument when the header says neither true nor
-     *     false, or comes with a time of the past
-     */
+ * Returns whether the request accepts stale metadata.
+ * @throws io.cyxcloud.s3.core.S3Exception InvalidArgument if the value is neither true nor false, or is combined with an as-of read
+ */
     static boolean of(RequestHead head, Operation operation) {
         Headers headers = head.headers();
         String text = headers.first(HEADER);

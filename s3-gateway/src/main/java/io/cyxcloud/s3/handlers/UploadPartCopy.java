@@ -16,7 +16,9 @@ import io.cyxcloud.s3.core.S3Error;
 import java.io.IOException;
 import java.util.Set;
 
-/** UploadPartCopy: a part out of an object or a range of it. */
+/**
+ * Handles UploadPartCopy, which creates a part from an object or a range of it.
+ */
 final class UploadPartCopy implements OperationHandler {
     private record Stored(StreamManifest stream, Upload.Digests digests) {}
 

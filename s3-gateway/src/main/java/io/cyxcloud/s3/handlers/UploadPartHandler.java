@@ -13,7 +13,9 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
 
-/** UploadPart; a part of the same number sent before is replaced. */
+/**
+ * Handles UploadPart. Replaces any earlier part with the same number.
+ */
 final class UploadPartHandler implements OperationHandler {
     @Override
     public Reply handle(S3Call call) throws IOException {

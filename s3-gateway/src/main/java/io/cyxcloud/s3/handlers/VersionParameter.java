@@ -17,45 +17,47 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The version that a request is about: its name, what there is under it, how it is answered. */
+/**
+ * Parses a request's version id, looks up that version, and builds the version response headers.
+ */
 final class VersionParameter {
     static final String HEADER = "x-amz-version-id";
     static final String MARKER_HEADER = "x-amz-delete-marker";
 
-    /** When something of a key was erased that is asked for as of a time before. */
+    /**
+ * Carries the erasure time if an as-of read targets data that has since been erased.
+ */
     static final String ERASED_HEADER = "x-cyx-erased";
 
     private VersionParameter() {}
 
-    /** The versionId parameter; null for the current version. */
+    /**
+ * Returns the versionId parameter, or null for the current version.
+ */
     static @Nullable VersionName of(Query query) {
         String text = query.first("versionId");
         return text == null ? null : ObjectNames.version(text);
     }
 
     /**
-     * The object of that name, current when it is null, and whether its bucket is versioned.
-     *
-     * @throws S3Exception NoSuchKey, NoSuchVersion, MethodNotAllowed on a delete marker
-     */
+ * Looks up a version of an object, or the current one if the version is null.
+ * @throws S3Exception NoSuchKey, NoSuchVersion, or MethodNotAllowed for a delete marker
+ */
     static Found find(S3Call call, BucketId bucket, String key, @Nullable VersionName version) {
         return found(key, version, call.backend().metadata().find(bucket, key, version));
     }
 
     /**
-     * The object that was current at a time, Unix ms.
-     *
-     * @throws S3Exception NoSuchKey
-     */
+ * Looks up the version that was current at a time in Unix ms.
+ * @throws S3Exception NoSuchKey
+ */
     static Found findAsOf(S3Call call, BucketId bucket, String key, long timeMs) {
         FoundVersion found = call.backend().metadata().findAsOf(bucket, key, timeMs);
         if (found.erasedMs() > 0) {
             String erasedAt = IsoTime.format(found.erasedMs());
             throw S3Error.NO_SUCH_KEY
                     .failure(
-                            "The specified key does not exist as of that time. What it had was"
-                                    + " erased at "
-                                    + erasedAt)
+                            "The specified key does not exist as of that time. Its data was erased at " + erasedAt)
                     .with("Key", key)
                     .withHeaders(Map.of(ERASED_HEADER, erasedAt));
         }
@@ -84,18 +86,19 @@ final class VersionParameter {
     }
 
     /**
-     * An object.
-     *
-     * @param name null when the bucket was never versioned
-     * @param expiry when a lifecycle rule lets go of it; null for never, or an older version
-     * @param latestTags further tag sets that an as-of read must be authorized with
-     */
+ * The result of an object lookup.
+ * @param name the version id; null if the bucket was never versioned
+ * @param expiry when a lifecycle rule expires the object; null if none does or the version is noncurrent
+ * @param latestTags further tag sets that an as-of read must be authorized with
+ */
     record Found(
             ObjectRow row,
             @Nullable VersionName name,
             @Nullable Expiry expiry,
             List<Map<String, String>> latestTags) {
-        /** The header that names it, where there is one. */
+        /**
+ * Returns the version id header, if any.
+ */
         Map<String, String> header() {
             return VersionParameter.header(name);
         }
@@ -105,7 +108,9 @@ final class VersionParameter {
         return name == null ? Map.of() : Map.of(HEADER, name.text());
     }
 
-    /** The header that names what was just written; a null version goes without, as at S3. */
+    /**
+ * Returns the version id header for a write. As in S3, it is omitted for the null version.
+ */
     static Map<String, String> ofNew(@Nullable VersionName name) {
         return name instanceof VersionName.NullVersion ? Map.of() : header(name);
     }

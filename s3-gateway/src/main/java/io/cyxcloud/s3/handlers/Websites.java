@@ -25,8 +25,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows buckets as websites, to nobody in particular: a page is what a GetObject without a
- * signature may read. Whatever goes wrong is a page, too. Thread-safe.
+ * Serves buckets as static websites. Each page is read with an anonymous GetObject, and errors are returned as HTML. Thread-safe.
  */
 final class Websites {
     private static final int BUCKETS_MAX = 10_000;
@@ -35,11 +34,15 @@ final class Websites {
     private static final Authentication NOBODY =
             new Authentication.Anonymous(new PayloadMode.Unsigned());
 
-    /** What policies may ask about a visitor. */
+    /**
+ * The request headers that are forwarded for policy conditions.
+ */
     private static final List<String> ABOUT_VISITOR =
             List.of("host", "origin", "referer", "user-agent");
 
-    /** What a visitor may ask about a page. */
+    /**
+ * The range and precondition headers that are forwarded to GetObject.
+ */
     private static final List<String> ABOUT_PAGE =
             List.of(
                     "range",
@@ -58,16 +61,17 @@ final class Websites {
         this.objects = objects;
     }
 
-    /** The bucket's website was changed by this gateway. */
+    /**
+ * Invalidates a bucket's entry after this gateway changed its website configuration.
+ */
     void forget(String bucket) {
         known.forget(bucket);
     }
 
     /**
-     * Answers a visitor.
-     *
-     * @param path without its first slash, decoded
-     */
+ * Serves a website request.
+ * @param path the decoded path without its leading slash
+ */
     Reply answer(
             RequestHead head,
             String bucket,
@@ -105,7 +109,9 @@ final class Websites {
         }
     }
 
-    /** What is shown where a page cannot be: a folder of that name, another site, an error page. */
+    /**
+ * Handles a failed page read with a redirect to the directory of that name, a routing rule, or an error page.
+ */
     private Reply instead(Visit visit, Website website, String path, S3Exception refused)
             throws IOException {
         int status = refused.error().status();
@@ -131,7 +137,7 @@ final class Websites {
                     ? visit.page(refused)
                     : visit.get(key, List.of()).withStatus(refused.error().status());
         } catch (S3Exception e) {
-            return visit.page(refused); // the page that is missing is the one asked for
+            return visit.page(refused); // report the original error, not the error document's
         }
     }
 
@@ -153,7 +159,6 @@ final class Websites {
         return new Reply.Empty(move.status(), Map.of("Location", move.location()));
     }
 
-    /** One request of a visitor. */
     private final class Visit {
         private final RequestHead head;
         private final String bucket;
@@ -209,7 +214,9 @@ final class Websites {
             }
         }
 
-        /** A page that says what is wrong; nothing of it comes from the client. */
+        /**
+ * Returns the built-in error page. It contains no client input.
+ */
         Reply page(S3Exception refused) {
             S3Error error = refused.error();
             Map<String, String> headers = new TreeMap<>(refused.headers());

@@ -9,10 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the headers of a write say of the version beside its bytes and metadata.
- *
+ * The tags, object lock settings and ACL that a write's headers set on the new version.
  * @param retention null for the bucket's default
- * @param acl null for the bucket owner alone
+ * @param acl null if private to the bucket owner
  */
 record WriteExtras(
         Map<String, String> tags,
@@ -27,7 +26,9 @@ record WriteExtras(
                 ObjectAcls.ofNew(call));
     }
 
-    /** The same with the tags of a copy's source. */
+    /**
+ * Returns a copy with the tags of a copy source.
+ */
     WriteExtras withTags(Map<String, String> ofSource) {
         return new WriteExtras(ofSource, retention, legalHold, acl);
     }

@@ -5,21 +5,22 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the requests of a server. One that waits for its client is not in flight: slow clients
- * would keep the others out. With those there are at most {@link #OPEN_FACTOR} times as many.
- * Thread-safe.
+ * Limits a server's concurrent requests. A request that is waiting for its client does not count as in flight, so that slow clients cannot starve others. Including those, at most {@link #OPEN_FACTOR} times the limit may be open. Thread-safe.
  */
 final class Admission {
-    /** What a waiting request holds is a few buffers, 256 KiB when it uploads. */
+    /**
+ * A waiting request holds only a few buffers: 256 KiB for an upload.
+ */
     private static final int OPEN_FACTOR = 3;
 
-    /** A client that lets a request wait for longer, in all since it last got on, is slow. */
+    /**
+ * A client is slow once its request has waited this long in total since it last made progress.
+ */
     static final long PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /**
-     * Longer than most round trips, in which a client that is well gets on: one that lets a request
-     * wait for so long keeps no memory that others need.
-     */
+ * After this wait, a request gives up memory that others need. It is longer than most round trips, within which a healthy client makes progress.
+ */
     static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final int inFlightMax;
@@ -30,7 +31,9 @@ final class Admission {
         this.inFlightMax = inFlightMax;
     }
 
-    /** One request's place. Used by the thread that handles it. */
+    /**
+ * One request's admission. Used by the thread that handles the request.
+ */
     static final class Place implements AutoCloseable {
         private final Admission of;
         private boolean waiting;
@@ -39,7 +42,9 @@ final class Admission {
             this.of = of;
         }
 
-        /** Whether its client keeps it waiting. What was waiting goes on whoever came meanwhile. */
+        /**
+ * Sets whether the request is waiting for its client. A request always resumes, even if that exceeds the limit.
+ */
         void setWaiting(boolean now) {
             if (now != waiting) {
                 waiting = now;
@@ -55,12 +60,16 @@ final class Admission {
         }
     }
 
-    /** The place of a request that is refused at once. */
+    /**
+ * Returns a permit that counts against no limit, for a request that is rejected immediately.
+ */
     static Place outside() {
         return new Place(new Admission(0));
     }
 
-    /** A place, or null when there is none. */
+    /**
+ * Returns a permit, or null if the server is at its limit.
+ */
     @Nullable Place enter() {
         if (open.incrementAndGet() > OPEN_FACTOR * inFlightMax) {
             open.decrementAndGet();
@@ -74,7 +83,9 @@ final class Admission {
         return new Place(this);
     }
 
-    /** Requests that do not wait for their clients. */
+    /**
+ * Returns the number of requests that are not waiting for their clients.
+ */
     int inFlight() {
         return inFlight.get();
     }

@@ -4,8 +4,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 
 /**
- * Closes a connection that has no request under way and on which none becomes complete in time,
- * however busily it trickles. On the connection's event loop only.
+ * Closes a connection that has no request in flight and does not deliver a complete request head in time, even if it keeps trickling bytes. Confined to the connection's event loop.
  */
 final class ConnectionGuard {
     private static final long NO_TIMER = -1;
@@ -20,7 +19,9 @@ final class ConnectionGuard {
         this.connection = connection;
     }
 
-    /** The first request is due within this time. */
+    /**
+ * Closes the connection unless a request arrives within this time.
+ */
     void expect(int withinMs) {
         timer =
                 vertx.setTimer(
@@ -31,13 +32,17 @@ final class ConnectionGuard {
                         });
     }
 
-    /** A request came. */
+    /**
+ * Records the start of a request.
+ */
     void begin() {
         underWay++;
         stop();
     }
 
-    /** A request is done; when it was the last one, the next is due within this time. */
+    /**
+ * Records the end of a request. If none remains in flight, the next must arrive within this time.
+ */
     void end(int nextWithinMs) {
         underWay--;
         if (underWay == 0) {
@@ -45,7 +50,9 @@ final class ConnectionGuard {
         }
     }
 
-    /** The connection is closed. */
+    /**
+ * Cancels the timer.
+ */
     void stop() {
         if (timer != NO_TIMER) {
             vertx.cancelTimer(timer);

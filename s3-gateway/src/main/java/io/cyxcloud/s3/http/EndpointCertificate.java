@@ -18,8 +18,7 @@ import java.util.Arrays;
 import javax.net.ssl.X509KeyManager;
 
 /**
- * The certificate chain and the key of a TLS endpoint as their files held them at one moment, found
- * to belong together. Immutable.
+ * A snapshot of a TLS endpoint's certificate chain and key files, verified to match. Immutable.
  */
 final class EndpointCertificate {
     private static final int FILE_BYTES_MAX = 1 << 20;
@@ -33,10 +32,9 @@ final class EndpointCertificate {
     }
 
     /**
-     * Reads both files.
-     *
-     * @throws IOException when one cannot be read, is no PEM, or the key is another certificate's
-     */
+ * Reads and verifies both files.
+ * @throws IOException if a file is unreadable or not PEM, or the key does not match the certificate
+ */
     static EndpointCertificate read(Vertx vertx, GatewayConfig.Tls files) throws IOException {
         EndpointCertificate read =
                 new EndpointCertificate(bytes(files.certificate()), bytes(files.key()));
@@ -44,7 +42,9 @@ final class EndpointCertificate {
         return read;
     }
 
-    /** Whether the files hold something else by now; also when they cannot be read. */
+    /**
+ * Returns whether the files have changed or cannot be read.
+ */
     boolean differs(GatewayConfig.Tls files) {
         try {
             return !chain.equals(bytes(files.certificate())) || !key.equals(bytes(files.key()));
@@ -66,7 +66,7 @@ final class EndpointCertificate {
                             .map(X509KeyManager.class::cast)
                             .findFirst()
                             .orElseThrow(() -> new IOException("no key"));
-        } catch (Exception e) { // whatever the parser throws
+        } catch (Exception e) { // the parser throws arbitrary exceptions
             throw new IOException(
                     "%s and %s: expected a certificate chain and its key without a passphrase, both in PEM: %s"
                             .formatted(files.certificate(), files.key(), e.getMessage()),
@@ -111,7 +111,7 @@ final class EndpointCertificate {
     private static Buffer bytes(Path file) throws IOException {
         try {
             if (Files.size(file) > FILE_BYTES_MAX) {
-                throw new IOException(file + " is no PEM file: it is larger than 1 MiB");
+                throw new IOException(file + " is too large for a PEM file (over 1 MiB)");
             }
             return Buffer.buffer(Files.readAllBytes(file));
         } catch (NoSuchFileException e) {

@@ -14,9 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * TLS of an endpoint: 1.2 and 1.3, with a certificate that is read anew when its files change.
- * Connections that there are stay as they are. A replacement that cannot be used is told once and
- * leaves the certificate as it was. Polled by one thread at a time.
+ * Provides TLS 1.2 and 1.3 for an endpoint and reloads the certificate when its files change. Existing connections are unaffected. An unusable replacement is logged once, and the current certificate stays in use. Polled by one thread at a time.
  */
 final class EndpointTls {
     private static final Logger LOG = LoggerFactory.getLogger(EndpointTls.class);
@@ -28,14 +26,19 @@ final class EndpointTls {
     private volatile EndpointCertificate current;
     private String told = "";
 
-    /** Throws IOException as {@link EndpointCertificate#read}. */
+    /**
+ * Loads the certificate.
+ * @throws IOException see {@link EndpointCertificate#read}
+ */
     EndpointTls(Vertx vertx, GatewayConfig.Tls files) throws IOException {
         this.vertx = vertx;
         this.files = files;
         this.current = EndpointCertificate.read(vertx, files);
     }
 
-    /** Switches a server that is yet to start to TLS. */
+    /**
+ * Enables TLS in the options of a server that has not started yet.
+ */
     void addTo(HttpServerOptions options) {
         options.setSsl(true)
                 .setUseAlpn(true)
@@ -47,7 +50,9 @@ final class EndpointTls {
         }
     }
 
-    /** Looks at the files; blocks for as long as it takes to read them. */
+    /**
+ * Reloads the certificate if its files have changed. Blocks on file I/O.
+ */
     void poll(Consumer<ServerSSLOptions> servers) {
         if (!current.differs(files)) {
             return;
@@ -57,7 +62,7 @@ final class EndpointTls {
         } catch (IOException e) {
             if (!told.equals(e.getMessage())) {
                 told = String.valueOf(e.getMessage());
-                LOG.error("the endpoint keeps the certificate that it has: {}", told);
+                LOG.error("cannot reload the TLS certificate, keeping the current one: {}", told);
             }
             return;
         }
@@ -69,6 +74,6 @@ final class EndpointTls {
         options.setUseAlpn(true);
         options.setApplicationLayerProtocols(APPLICATION_PROTOCOLS);
         servers.accept(options);
-        LOG.info("the endpoint has the new certificate in {}", files.certificate());
+        LOG.info("reloaded the TLS certificate from {}", files.certificate());
     }
 }

@@ -36,12 +36,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One request and its answer, on the virtual thread that handles it. */
+/**
+ * One HTTP request and its response. Runs on the request's virtual thread.
+ */
 final class HttpExchange {
     private static final Logger LOG = LoggerFactory.getLogger(HttpExchange.class);
     private static final int USER_AGENT_CHARS_MAX = 256;
 
-    /** RFC 9113's NO_ERROR: the answer is whole, and the rest of the request not wanted. */
+    /**
+ * RFC 9113's NO_ERROR: the response is complete and the rest of the request is not needed.
+ */
     private static final long RESET_UNWANTED = 0;
 
     /** RFC 9113's INTERNAL_ERROR. */
@@ -80,7 +84,9 @@ final class HttpExchange {
         this.listener = listener;
     }
 
-    /** Handles the request to its end; throws only RejectedExecutionException, without a server. */
+    /**
+ * Handles the request to completion. Throws only RejectedExecutionException, if the server has stopped.
+ */
     void run(S3Dispatcher dispatcher) {
         listener.began(requestId);
         try {
@@ -98,7 +104,9 @@ final class HttpExchange {
         report();
     }
 
-    /** Answers without looking at the request; throws as {@link #run}. */
+    /**
+ * Sends an error response without processing the request. Throws like {@link #run}.
+ */
     void refuse(S3Exception answer) {
         fail(answer);
         report();
@@ -140,13 +148,17 @@ final class HttpExchange {
         return value == null ? "" : value;
     }
 
-    /** The client sees that bytes are missing. */
+    /**
+ * Resets the stream or closes the connection, so that the client detects the truncated response.
+ */
     private void cutOff() {
         cutOff = true;
         var _ = isOneOfMany() ? response.reset(RESET_FAULT) : request.connection().close();
     }
 
-    /** Whether the connection has other requests, which must go on. */
+    /**
+ * Returns whether the connection may carry other requests, which must not be disturbed.
+ */
     private boolean isOneOfMany() {
         return request.version() == HttpVersion.HTTP_2;
     }
@@ -157,7 +169,7 @@ final class HttpExchange {
                 .forEach((name, value) ->
                         fields.add(new SimpleImmutableEntry<>(name, HttpText.decoded(value))));
         HostAndPort authority = request.authority();
-        if (authority != null && !request.headers().contains("Host")) { // HTTP/2 has no such header
+        if (authority != null && !request.headers().contains("Host")) { // HTTP/2 has no Host header
             fields.add(new SimpleImmutableEntry<>("host", authority.toString()));
         }
         return RequestHead.of(
@@ -167,7 +179,7 @@ final class HttpExchange {
     private static Peer peer(HttpServerRequest request) {
         SocketAddress remote = request.remoteAddress();
         String address = remote == null ? null : remote.hostAddress();
-        int zone = address == null ? -1 : address.indexOf('%'); // of a link: fe80::1%eth0
+        int zone = address == null ? -1 : address.indexOf('%'); // strip the IPv6 zone, as in fe80::1%eth0
         return new Peer(
                 address == null ? "" : zone < 0 ? address : address.substring(0, zone),
                 request.isSSL());
@@ -223,7 +235,7 @@ final class HttpExchange {
         }
         if (sink != null && sink.hasBegun()) {
             if (known != null) {
-                LOG.warn("{} cut off: {}", requestId, known.text());
+                LOG.warn("{} response aborted: {}", requestId, known.text());
             }
             cutOff();
             return;
@@ -233,7 +245,7 @@ final class HttpExchange {
         try {
             answer(answer);
         } catch (IllegalStateException e) {
-            LOG.debug("{} could not be answered: {}", requestId, e.getMessage());
+            LOG.debug("{} could not send the error response: {}", requestId, e.getMessage());
             cutOff();
         }
     }
@@ -256,7 +268,9 @@ final class HttpExchange {
         return path == null ? "/" : path;
     }
 
-    /** Ends the answer; where the body was not wanted, the connection ends with it. */
+    /**
+ * Ends the response. If the request body was not read, also closes the connection or resets the HTTP/2 stream.
+ */
     private void end(@Nullable String document) {
         boolean unread = body.hasMore() || body.isHeldBack();
         if (unread && !isOneOfMany()) {
@@ -289,7 +303,7 @@ final class HttpExchange {
                 discarded += count;
             }
         } catch (IOException | S3Exception e) {
-            LOG.debug("{} gave up on the rest of a body: {}", requestId, e.getMessage());
+            LOG.debug("{} stopped draining the request body: {}", requestId, e.getMessage());
         }
     }
 }

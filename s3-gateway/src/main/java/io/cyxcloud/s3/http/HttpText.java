@@ -4,11 +4,15 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/** Header text as S3 clients mean it. */
+/**
+ * Decodes HTTP header text the way S3 clients encode it.
+ */
 final class HttpText {
     private HttpText() {}
 
-    /** The decoder reads bytes as Latin-1; when they are UTF-8, they are meant as that. */
+    /**
+ * Reinterprets text that the HTTP decoder read as Latin-1 as UTF-8, if it is valid UTF-8.
+ */
     static String decoded(String latin1) {
         if (latin1.chars().allMatch(c -> c < 0x80)) {
             return latin1;

@@ -25,9 +25,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One event loop's share of the connections. Everything here is on that event loop. */
+/**
+ * Serves one event loop's connections. Confined to that event loop.
+ */
 final class ListenerVerticle extends VerticleBase {
-    /** What all event loops share. */
+    /**
+ * The state that all event loops share.
+ */
     record Shared(
             S3Dispatcher dispatcher,
             ServerLimits limits,
@@ -44,7 +48,9 @@ final class ListenerVerticle extends VerticleBase {
     private final Map<HttpConnection, ConnectionGuard> guards = new HashMap<>();
     private volatile @Nullable HttpServer server;
 
-    /** With TLS unless it is null. */
+    /**
+ * Creates a listener. A null {@code tls} means plain HTTP.
+ */
     ListenerVerticle(SocketAddress address, Shared shared, @Nullable EndpointTls tls) {
         this.address = address;
         this.shared = shared;
@@ -58,7 +64,7 @@ final class ListenerVerticle extends VerticleBase {
                         .setMaxInitialLineLength(shared.limits().headerBytesMax())
                         .setMaxHeaderSize(shared.limits().headerBytesMax())
                         .setMaxChunkSize(ServerLimits.BODY_BUFFER_BYTES_MAX)
-                        // the other one loses the news that a stream may go on: see D113
+                        // the other implementation loses the event that a stream may resume (D113)
                         .setHttp2MultiplexImplementation(true)
                         .setHttp2ConnectionWindowSize(
                                 ServerLimits.HTTP2_STREAMS_MAX * ServerLimits.HTTP2_WINDOW_BYTES)
@@ -91,14 +97,16 @@ final class ListenerVerticle extends VerticleBase {
                 : listening.shutdown(Duration.ofMillis(shared.limits().shutdownTimeoutMs()));
     }
 
-    /** For the connections to come. */
+    /**
+ * Applies new TLS options to future connections.
+ */
     void renew(ServerSSLOptions tls) {
         HttpServer listening = server;
         if (listening != null) {
             var _ =
                     listening
                             .updateSSLOptions(tls)
-                            .onFailure(e -> LOG.error("the new certificate was not taken", e));
+                            .onFailure(e -> LOG.error("failed to apply the new TLS certificate", e));
         }
     }
 
@@ -148,7 +156,9 @@ final class ListenerVerticle extends VerticleBase {
         handle(request, Admission.outside(), exchange -> exchange.refuse(answer));
     }
 
-    /** Refusals have a thread, too: what is left of the body must be waited for. */
+    /**
+ * Runs the handler on a virtual thread. Rejections need one too, because draining the body blocks.
+ */
     private void handle(
             HttpServerRequest request, Admission.Place place, Consumer<HttpExchange> handler) {
         HttpConnection connection = request.connection();
@@ -167,7 +177,7 @@ final class ListenerVerticle extends VerticleBase {
                         handler.accept(exchange);
                         context.runOnContext(_ -> onHandled(connection));
                     } catch (RejectedExecutionException e) {
-                        LOG.debug("the gateway stopped under a request", e);
+                        LOG.debug("the gateway stopped during a request", e);
                     }
                 });
     }

@@ -5,7 +5,9 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Names requests, for answers and log lines. Thread-safe. */
+/**
+ * Generates request ids for responses and log lines. Thread-safe.
+ */
 final class ResponseIds {
     private final String hostId;
 
@@ -15,14 +17,18 @@ final class ResponseIds {
         this.hostId = Base64.getEncoder().encodeToString(random);
     }
 
-    /** 16 hex digits, as S3's are. */
+    /**
+ * Returns a new id of 16 hex digits, as in S3.
+ */
     String requestId() {
         return HexFormat.of()
                 .toHexDigits(ThreadLocalRandom.current().nextLong())
                 .toUpperCase(Locale.ROOT);
     }
 
-    /** x-amz-id-2: this gateway. */
+    /**
+ * Returns the x-amz-id-2 value, which identifies this gateway.
+ */
     String hostId() {
         return hostId;
     }

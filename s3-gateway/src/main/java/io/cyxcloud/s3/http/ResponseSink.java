@@ -12,12 +12,12 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * An answer's body on its way out. Counts what the connection has taken and not yet sent; beyond
- * {@link ServerLimits#RESPONSE_BYTES_PENDING_MAX} the writer waits, and gives up when nothing goes
- * out for the body timeout. One thread writes.
+ * Writes a response body with backpressure. Once {@link ServerLimits#RESPONSE_BYTES_PENDING_MAX} bytes are queued on the connection, the writer blocks. It fails if nothing is sent within the body timeout. Used by a single writer thread.
  */
 final class ResponseSink implements BodySink {
-    /** Larger buffers are cut, so that a slow client that gets on is seen to. */
+    /**
+ * Larger buffers are split, so that a slow client's progress is visible.
+ */
     private static final int PIECE_BYTES_MAX = 256 << 10;
 
     private final HttpServerResponse response;
@@ -31,16 +31,15 @@ final class ResponseSink implements BodySink {
     private long pendingBytes;
     private boolean gone;
 
-    // of the writing thread
+    // confined to the writer thread
     private Runnable behind = () -> {};
     private long writtenBytes;
     private boolean begun;
 
     /**
-     * A body that has not begun.
-     *
-     * @param head sets status and headers, before the first byte
-     */
+ * Creates a sink.
+ * @param head sets the status and headers before the first byte is written
+ */
     ResponseSink(
             HttpServerResponse response,
             long announcedBytes,
@@ -54,12 +53,16 @@ final class ResponseSink implements BodySink {
         this.head = head;
     }
 
-    /** Bytes that the connection has taken. */
+    /**
+ * Returns the number of bytes handed to the connection.
+ */
     long writtenBytes() {
         return writtenBytes;
     }
 
-    /** Whether the head may be on the wire: it is too late for an error document. */
+    /**
+ * Returns whether the headers may have been sent, which rules out an error response.
+ */
     boolean hasBegun() {
         return begun;
     }
@@ -68,7 +71,7 @@ final class ResponseSink implements BodySink {
     public void write(ByteBuf bytes) throws IOException {
         try {
             if (bytes.readableBytes() > announcedBytes - writtenBytes) {
-                throw new IOException("more bytes than announced");
+                throw new IOException("the response body exceeds its declared length");
             }
             begin();
             while (bytes.isReadable()) {
@@ -85,14 +88,13 @@ final class ResponseSink implements BodySink {
     }
 
     /**
-     * All is written.
-     *
-     * @throws IOException when it is less than was announced
-     */
+ * Ends the response.
+ * @throws IOException if fewer bytes were written than declared
+ */
     void finish() throws IOException {
         if (writtenBytes != announcedBytes) {
             throw new IOException(
-                    "%d bytes of %d announced".formatted(writtenBytes, announcedBytes));
+                    "wrote %d of %d declared bytes".formatted(writtenBytes, announcedBytes));
         }
         begin();
         var _ = response.end();
@@ -106,10 +108,8 @@ final class ResponseSink implements BodySink {
     }
 
     /**
-     * The next piece. HTTP/2 gets a copy that only the collector frees: it fails the write of a
-     * stream that is reset while a part of it is still to be encrypted, and what lies there then
-     * must not be another request's.
-     */
+ * Returns the next piece. HTTP/2 gets a garbage-collected copy, because it fails the write of a reset stream while some of the data is still waiting to be encrypted. A pooled buffer could hold another request's data by then.
+ */
     private ByteBuf piece(ByteBuf bytes) {
         int size = Math.min(bytes.readableBytes(), PIECE_BYTES_MAX);
         return response.streamId() < 0
@@ -140,7 +140,7 @@ final class ResponseSink implements BodySink {
             long seen = pendingBytes;
             while (pendingBytes >= ServerLimits.RESPONSE_BYTES_PENDING_MAX && !gone) {
                 if (leftNs <= 0) {
-                    throw new ClientGoneException("the client takes nothing");
+                    throw new ClientGoneException("the client stopped reading the response");
                 }
                 place.setWaiting(timeoutNs - leftNs >= Admission.PATIENCE_NS);
                 long step = Math.min(leftNs, Admission.PATIENCE_NS);
@@ -154,7 +154,7 @@ final class ResponseSink implements BodySink {
             }
             place.setWaiting(false);
             if (gone) {
-                throw new ClientGoneException("the client is gone");
+                throw new ClientGoneException("the client disconnected");
             }
             pendingBytes += size;
         } catch (InterruptedException e) {
@@ -165,7 +165,9 @@ final class ResponseSink implements BodySink {
         }
     }
 
-    /** The event loop does not wait for what is done about it. */
+    /**
+ * Runs the callback without the lock, so that it cannot block the event loop.
+ */
     private void tellBehind() {
         lock.unlock();
         try {
@@ -175,7 +177,9 @@ final class ResponseSink implements BodySink {
         }
     }
 
-    /** On the event loop. */
+    /**
+ * Called on the event loop.
+ */
     private void onSent(int size, boolean failed) {
         lock.lock();
         try {

@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Listens on as many event loops as there are processors. Thread-safe. */
+/**
+ * The gateway's HTTP server. Runs one event loop per processor, up to eight. Thread-safe.
+ */
 public final class S3Server implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(S3Server.class);
 
@@ -47,11 +49,10 @@ public final class S3Server implements AutoCloseable {
     }
 
     /**
-     * Returns when the port is bound.
-     *
-     * @param tls null for plain HTTP
-     * @throws UncheckedIOException when it cannot be, or the files of TLS cannot be used
-     */
+ * Starts the server and returns once the port is bound.
+ * @param tls null for plain HTTP
+ * @throws UncheckedIOException if the port cannot be bound or the TLS files are unusable
+ */
     public static S3Server start(
             String host,
             int port,
@@ -73,7 +74,7 @@ public final class S3Server implements AutoCloseable {
         List<ListenerVerticle> listeners = new CopyOnWriteArrayList<>();
         SocketAddress address =
                 port == 0
-                        ? SocketAddress.sharedRandomPort(1, host) // one for all event loops
+                        ? SocketAddress.sharedRandomPort(1, host) // all event loops share one port
                         : SocketAddress.inetSocketAddress(port, host);
         S3Server server = new S3Server(vertx, limits, admission, connections, listeners);
         EndpointTls endpoint = tls == null ? null : server.tls(tls);
@@ -113,17 +114,19 @@ public final class S3Server implements AutoCloseable {
             return new EndpointTls(vertx, files);
         } catch (IOException e) {
             close();
-            throw new UncheckedIOException("TLS of the S3 endpoint: " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot set up TLS for the S3 endpoint: " + e.getMessage(), e);
         }
     }
 
-    /** Until it is closed. */
+    /**
+ * Polls the certificate files until the server is closed.
+ */
     private void follow(EndpointTls endpoint) {
         AtomicBoolean looking = new AtomicBoolean();
         vertx.setPeriodic(
                 TLS_POLL_MS,
                 _ -> {
-                    if (looking.compareAndSet(false, true)) { // a file system may hang
+                    if (looking.compareAndSet(false, true)) { // skip this poll if the previous one hangs in the file system
                         vertx.executeBlocking(
                                         () -> {
                                             endpoint.poll(
@@ -147,7 +150,9 @@ public final class S3Server implements AutoCloseable {
         return admission.inFlight();
     }
 
-    /** Open connections, idle ones too. */
+    /**
+ * Returns the number of open connections, including idle ones.
+ */
     public int connections() {
         return connections.get();
     }
@@ -155,7 +160,7 @@ public final class S3Server implements AutoCloseable {
     @Override
     public void close() {
         try {
-            // shutting down waits for the answers in progress, within the limit
+            // waits up to the shutdown timeout for responses in flight
             vertx.close()
                     .toCompletionStage()
                     .toCompletableFuture()

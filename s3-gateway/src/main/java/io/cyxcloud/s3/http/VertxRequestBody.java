@@ -19,10 +19,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request's body, handed from the event loop to the thread that handles the request. The event
- * loop sends a buffer for each credit it was given, so at most {@link
- * ServerLimits#BODY_BUFFERS_MAX} are here; it is given none, and the client is not told to go on
- * (100-continue), before the first read. One thread reads.
+ * Passes a request body from the event loop to the handler thread with credit-based flow control. The event loop delivers one buffer per credit, so at most {@link ServerLimits#BODY_BUFFERS_MAX} are queued. No credits are granted, and no 100 Continue is sent, before the first read. Used by a single reader thread.
  */
 final class VertxRequestBody implements RequestBody {
     private static final int CREDITS_AT_ONCE = ServerLimits.BODY_BUFFERS_MAX / 2;
@@ -40,7 +37,7 @@ final class VertxRequestBody implements RequestBody {
     private boolean ended;
     private @Nullable Throwable failure;
 
-    // of the reading thread
+    // confined to the reader thread
     private Runnable paused = () -> {};
     private boolean begun;
     private int creditsOwed;
@@ -49,7 +46,9 @@ final class VertxRequestBody implements RequestBody {
     private long readBytes;
     private int timeoutMs;
 
-    /** Takes over a request; on its event loop. */
+    /**
+ * Takes over a request's body. Must be called on its event loop.
+ */
     VertxRequestBody(
             HttpServerRequest request,
             Context context,
@@ -61,7 +60,7 @@ final class VertxRequestBody implements RequestBody {
         this.place = place;
         this.lengthBytes = contentLength(request);
         this.timeoutMs = limits.bodyTimeoutMs();
-        // also when the length is 0: botocore takes a final answer for the next request's otherwise
+        // even for length 0: otherwise botocore mistakes the final response for the next request's
         this.expectsContinue = "100-continue".equalsIgnoreCase(request.getHeader("Expect"));
         request.pause();
         request.handler(this::onBuffer);
@@ -77,7 +76,7 @@ final class VertxRequestBody implements RequestBody {
         try {
             return Math.max(UNKNOWN_LENGTH, Long.parseLong(text.strip()));
         } catch (NumberFormatException e) {
-            return UNKNOWN_LENGTH; // the decoder refuses such a request before
+            return UNKNOWN_LENGTH; // the HTTP decoder has already rejected such a request
         }
     }
 
@@ -86,18 +85,21 @@ final class VertxRequestBody implements RequestBody {
         return lengthBytes;
     }
 
-    /** Chunks and the frames of HTTP/2 have a last one. */
+    /**
+ * Chunked encoding and HTTP/2 both mark the end of the body.
+ */
     @Override
     public boolean showsItsEnd() {
         return lengthBytes == UNKNOWN_LENGTH && mayBeUnannounced();
     }
 
-    /** Bytes that were read. */
     long readBytes() {
         return readBytes;
     }
 
-    /** Whether there is, or may be, something left that the client wants to send. */
+    /**
+ * Returns whether the client may still have body bytes to send.
+ */
     boolean hasMore() {
         boolean none = lengthBytes == 0 || (lengthBytes < 0 && !mayBeUnannounced());
         lock.lock();
@@ -108,15 +110,16 @@ final class VertxRequestBody implements RequestBody {
         }
     }
 
-    /** Whether the client waits to be told to go on, and was not. */
+    /**
+ * Returns whether the client expects a 100 Continue that has not been sent.
+ */
     boolean isHeldBack() {
         return expectsContinue && !begun;
     }
 
     /**
-     * Nobody wants what is left. A client that holds it back is not told to go on, but may send it
-     * all the same: botocore does over TLS.
-     */
+ * Prepares to drain the rest of the body. No 100 Continue is sent, but a client may send the body anyway, as botocore does over TLS.
+ */
     void refuse() {
         timeoutMs = Math.min(timeoutMs, ServerLimits.DISCARD_SILENCE_MS_MAX);
         waitedNs = 0;
@@ -172,7 +175,7 @@ final class VertxRequestBody implements RequestBody {
         }
         begun = true;
         if (expectsContinue) {
-            // from this thread, as the answer is: it must not overtake
+            // sent from the same thread as the response, so the two stay in order
             var _ = request.response().writeContinue();
         }
         fetch(ServerLimits.BODY_BUFFERS_MAX);
@@ -186,7 +189,9 @@ final class VertxRequestBody implements RequestBody {
         });
     }
 
-    /** The first buffer that has bytes, or null at the end; under the lock. */
+    /**
+ * Returns the first non-empty buffer, or null at the end of the body. Requires the lock.
+ */
     private @Nullable ByteBuf awaitBuffer() throws IOException {
         long startNs = System.nanoTime();
         long timeoutNs = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
@@ -215,7 +220,9 @@ final class VertxRequestBody implements RequestBody {
         return buffers.peek();
     }
 
-    /** The event loop does not wait for what is done about it. */
+    /**
+ * Runs the callback without the lock, so that it cannot block the event loop.
+ */
     private void tellPaused() {
         lock.unlock();
         try {
@@ -225,7 +232,9 @@ final class VertxRequestBody implements RequestBody {
         }
     }
 
-    /** Only waiting counts against a client, and only until it has sent enough. */
+    /**
+ * Resets the wait time once the client has sent enough bytes. Only waiting counts toward the timeout.
+ */
     private void noteProgress(int count) {
         readBytes += count;
         waitedBytes += count;
@@ -236,7 +245,9 @@ final class VertxRequestBody implements RequestBody {
         }
     }
 
-    /** On the event loop. */
+    /**
+ * Called on the event loop.
+ */
     private void onBuffer(Buffer buffer) {
         ByteBuf bytes = ((BufferInternal) buffer).getByteBuf();
         lock.lock();
@@ -244,7 +255,7 @@ final class VertxRequestBody implements RequestBody {
             if (bytes.isReadable()) {
                 buffers.add(bytes);
             } else {
-                request.fetch(1); // it took a credit
+                request.fetch(1); // return the credit that the empty buffer used
             }
             changed.signalAll();
         } finally {
@@ -252,7 +263,9 @@ final class VertxRequestBody implements RequestBody {
         }
     }
 
-    /** On the event loop: the body is complete, or the connection is gone. */
+    /**
+ * Called on the event loop when the body is complete or the connection fails.
+ */
     private void onEnd(@Nullable Throwable cause) {
         lock.lock();
         try {

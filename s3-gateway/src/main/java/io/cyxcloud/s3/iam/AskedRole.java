@@ -10,10 +10,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A role that somebody wants to assume.
- *
- * @param session its name
- * @param policy what the session may do at most, JSON; empty for all that the role may
+ * The role parameters of an AssumeRole request.
+ * @param session the session name
+ * @param policy the session policy as JSON; empty if the session has all of the role's permissions
  */
 record AskedRole(String arn, String id, String name, String session, String policy) {
     private static final int POLICY_CHARS_MAX = 2_048;
@@ -27,19 +26,20 @@ record AskedRole(String arn, String id, String name, String session, String poli
         Matcher named = ROLE.matcher(arn);
         if (!named.matches() || !SESSION.matcher(session).matches()) {
             throw IamError.VALIDATION_ERROR.failure(
-                    "RoleArn is as GetRole tells it, RoleSessionName has 2 to 64 letters, digits or"
-                            + " any of +=,.@_-");
+                    "RoleArn must be the ARN that GetRole returns, and RoleSessionName must have 2 to 64 letters, digits or any of +=,.@_-");
         }
         String policy = form.first("Policy");
         String limit = policy == null ? "" : IdentityPolicies.check(policy);
         if (limit.length() > POLICY_CHARS_MAX) {
             throw IamError.PACKED_POLICY_TOO_LARGE.failure(
-                    "A session's policy has up to %d characters".formatted(POLICY_CHARS_MAX));
+                    "A session policy can have at most %d characters".formatted(POLICY_CHARS_MAX));
         }
         return new AskedRole(arn, named.group(1), named.group(2), session, limit);
     }
 
-    /** The role, if it is the one that is meant. */
+    /**
+ * Returns the role if both its name and its id match.
+ */
     Optional<EntityRow> find(IamDirectory directory) {
         return directory.entity(Entity.role(name)).filter(row -> row.id().equals(id));
     }

@@ -27,12 +27,13 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The query APIs of IAM and STS: a form, signed for the service, and XML back. Blocks; thread-safe.
- *
+ * Serves the IAM and STS query APIs: signed form requests with XML responses. Blocking and thread-safe.
  * @see <a href="https://docs.aws.amazon.com/IAM/latest/APIReference/">IAM's API reference</a>
  */
 public final class IamApi implements AccountService {
-    /** A service, which requests name by its version. */
+    /**
+ * A service, selected by the request's Version parameter.
+ */
     private record Service(String name, String namespace, IamOperations operations) {}
 
     private static final String IAM = "2010-05-08";
@@ -50,10 +51,14 @@ public final class IamApi implements AccountService {
                             "https://sts.amazonaws.com/doc/2011-06-15/",
                             IamOperations.ofSts()));
 
-    /** Clients look at the codes alone, whichever service they asked. */
+    /**
+ * Used for both services, because clients check only the error code.
+ */
     private static final String ERRORS = "https://iam.amazonaws.com/doc/2010-05-08/";
 
-    /** The longest document, each character of which may take three. */
+    /**
+ * Fits the largest document even if every character is percent-encoded.
+ */
     private static final int FORM_BYTES_MAX = 64 << 10;
 
     private static final Authentication UNCHECKED =
@@ -66,12 +71,11 @@ public final class IamApi implements AccountService {
     private final LongSupplier nowMs;
 
     /**
-     * An API.
-     *
-     * @param regions as S3's requests are signed for
-     * @param account whom groups and policies belong to: the root key's
-     * @param nowMs Unix ms
-     */
+ * Creates the API.
+ * @param regions the signing regions, as for S3 requests
+ * @param account the account that owns groups and policies, which is the root key's
+ * @param nowMs supplies the current time in Unix ms
+ */
     public IamApi(
             Regions regions,
             Credentials credentials,

@@ -12,9 +12,13 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Policies of users, groups and roles: their own, and managed ones that are attached. */
+/**
+ * Implements the IAM actions on inline and attached policies of users, groups and roles.
+ */
 final class IamAttachments {
-    /** What may have policies. */
+    /**
+ * The entity kinds that can have policies.
+ */
     static final List<EntityKind> HOLDERS =
             List.of(EntityKind.GROUP, EntityKind.USER, EntityKind.ROLE);
 
@@ -56,7 +60,9 @@ final class IamAttachments {
                 "MaxItems");
     }
 
-    /** As names of actions and parameters have it. */
+    /**
+ * Returns the kind as it is spelled in action and parameter names.
+ */
     static String text(EntityKind kind) {
         return switch (kind) {
             case USER -> "User";
@@ -66,7 +72,9 @@ final class IamAttachments {
         };
     }
 
-    /** Whose policies it is about, if the caller may do this with it and it is there. */
+    /**
+ * Returns the request's user, group or role, after checking permission and existence.
+ */
     private Entity holder(IamCall call) {
         Entity entity = new Entity(kind, call.form().required(name));
         if (kind == EntityKind.USER) {

@@ -16,13 +16,11 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * A request whose signature holds. An operation asks {@link #require} before it does or tells
- * anything. For one thread.
- *
- * @param service as policies name it
- * @param account whom groups and policies belong to: the root key's
- * @param values what conditions of the caller's policies look at
- * @param nowMs Unix ms
+ * An authenticated IAM or STS request. An operation must call {@link #require} before it changes or reveals anything. Not thread-safe.
+ * @param service the service prefix used in policies
+ * @param account the account that owns groups and policies, which is the root key's
+ * @param values the condition key values for the caller's policies
+ * @param nowMs the request time in Unix ms
  */
 record IamCall(
         String service,
@@ -33,17 +31,18 @@ record IamCall(
         ConditionValues values,
         long nowMs) {
     /**
-     * Refuses a caller whose policies do not allow the action on this; the root key may everything.
-     *
-     * @throws IamException AccessDenied
-     */
+ * Requires that the caller's policies allow the action on the resource. The root key is always allowed.
+ * @throws IamException AccessDenied
+ */
     void require(String arn) {
         if (!caller.root() && verdict(arn) != Verdict.ALLOWED) {
             throw unauthorized(arn);
         }
     }
 
-    /** The same of what everybody may whom nothing denies it. */
+    /**
+ * Authorizes an action that is allowed unless explicitly denied.
+ */
     void requireUndenied(String arn) {
         if (!caller.root() && verdict(arn) == Verdict.DENIED) {
             throw unauthorized(arn);
@@ -64,14 +63,18 @@ record IamCall(
         return service + ":" + form.required("Action");
     }
 
-    /** Refuses whoever could not be allowed anything, before anything is looked up. */
+    /**
+ * Rejects a caller that has no Allow statement, before any lookup.
+ */
     void requireAnything() {
         if (!caller.root() && !caller.policies().mayAllow()) {
             require("*");
         }
     }
 
-    /** The user of this name, with whom the caller may do this. */
+    /**
+ * Returns the named user, after authorizing the action on that user.
+ */
     UserRow user(String name) {
         Optional<UserRow> found =
                 directory.users().stream().filter(user -> user.name().equals(name)).findFirst();
@@ -79,18 +82,21 @@ record IamCall(
         return found.orElseThrow(() -> missing("user", name));
     }
 
-    /** The same of the caller, where no name is given. */
+    /**
+ * Like {@link #user}, but defaults to the caller if the request has no UserName.
+ */
     UserRow userOrCaller() {
         String name = form.first("UserName");
         if (name == null && caller.root()) {
             throw IamError.VALIDATION_ERROR.failure(
-                    "The request must contain the parameter UserName: the root key is not a"
-                            + " user's.");
+                    "The request must contain the parameter UserName, because the root key does not belong to a user.");
         }
         return user(name == null ? caller.userName() : name);
     }
 
-    /** The group, role or managed policy of this name, with which the caller may do this. */
+    /**
+ * Returns a group, role or managed policy, after authorizing the action on it.
+ */
     EntityRow entity(Entity entity) {
         Optional<EntityRow> found = directory.entity(entity);
         require(found.map(this::arn).orElseGet(() -> arn(entity)));
@@ -98,18 +104,22 @@ record IamCall(
                 () -> missing(entity.kind().name().toLowerCase(Locale.ROOT), entity.name()));
     }
 
-    /** The managed policy that a parameter names. */
+    /**
+ * Returns the managed policy that the PolicyArn parameter names.
+ */
     Entity policy() {
         String arn = form.required("PolicyArn");
         String start = arn(Entity.policy(""));
         if (!arn.startsWith(start)) {
             throw IamError.NO_SUCH_ENTITY.failure(
-                    "Policy %s does not exist: those here are %sNAME.".formatted(arn, start));
+                    "Policy %s does not exist. Policy ARNs have the form %sNAME.".formatted(arn, start));
         }
         return Entity.policy(arn.substring(start.length()));
     }
 
-    /** Has a command decided. */
+    /**
+ * Executes a command and throws if it is rejected.
+ */
     IdentityReply execute(IdentityCommand command) {
         IdentityReply reply = directory.execute(command);
         if (reply instanceof IdentityRejected rejected) {
@@ -126,22 +136,28 @@ record IamCall(
         return arn(user.ownerId(), "user", user.name());
     }
 
-    /** A role has an account of its own, as a user has. */
+    /**
+ * Returns an entity's ARN. Like a user, a role is a separate account.
+ */
     String arn(EntityRow row) {
         return row.entity().kind() == EntityKind.ROLE
                 ? arn(row.id(), "role", row.entity().name())
                 : arn(row.entity());
     }
 
-    /** Of a group or a managed policy. */
+    /**
+ * Returns the ARN of a group or managed policy.
+ */
     String arn(Entity entity) {
         if (entity.kind() == EntityKind.USER) {
-            throw new IllegalArgumentException(entity + " has an account of its own");
+            throw new IllegalArgumentException("the ARN of " + entity + " needs the user's own account id");
         }
         return arn(account, entity.kind().name().toLowerCase(Locale.ROOT), entity.name());
     }
 
-    /** A user's ARN, by which bucket policies can name it. */
+    /**
+ * Formats an IAM ARN, as bucket policies use it to name a user.
+ */
     static String arn(String account, String kind, String name) {
         return "arn:aws:iam::%s:%s/%s".formatted(account, kind, name);
     }

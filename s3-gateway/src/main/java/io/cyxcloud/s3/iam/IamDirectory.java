@@ -13,29 +13,39 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Users, groups, roles and policies as they are now, and the way to change them. Calls block and
- * are thread-safe; they end by {@link io.cyxcloud.placement.client.MetadataUnavailableException}
- * where nothing answers.
+ * Reads and changes the current users, groups, roles and policies. Calls block and are thread-safe. They throw {@link io.cyxcloud.placement.client.MetadataUnavailableException} if metadata is unreachable.
  */
 public interface IamDirectory {
     IdentityReply execute(IdentityCommand command);
 
-    /** All users, by name. */
+    /**
+ * Returns all users, sorted by name.
+ */
     List<UserRow> users();
 
-    /** What is written of one kind besides access keys, by name. */
+    /**
+ * Returns all entities of one kind, sorted by name. The rows do not include access keys.
+ */
     List<EntityRow> entities(EntityKind kind);
 
-    /** The same of one; empty where nothing is written of it, as of a user without policies. */
+    /**
+ * Returns one entity, or empty if it has no row, like a user without policies.
+ */
     Optional<EntityRow> entity(Entity entity);
 
-    /** The secret as the log may have it. */
+    /**
+ * Encrypts a secret key for storage in the event log.
+ */
     SealedSecret seal(AccessKeyPair pair);
 
-    /** Makes tokens of temporary keys. */
+    /**
+ * Returns the issuer of session tokens for temporary credentials.
+ */
     SessionTokens sessions();
 
-    /** Verifies tokens of others. */
+    /**
+ * Returns the verifier of tokens from external identity providers.
+ */
     default WebIdentities webIdentities() {
         return WebIdentities.NONE;
     }

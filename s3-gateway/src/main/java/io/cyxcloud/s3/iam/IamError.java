@@ -3,12 +3,16 @@ package io.cyxcloud.s3.iam;
 import io.cyxcloud.events.query.IdentityRejection;
 import io.cyxcloud.s3.core.S3Exception;
 
-/** IAM's errors, by their codes. */
+/**
+ * The IAM and STS error codes.
+ */
 enum IamError {
     ACCESS_DENIED("AccessDenied", 403),
     DELETE_CONFLICT("DeleteConflict", 409),
     ENTITY_ALREADY_EXISTS("EntityAlreadyExists", 409),
-    /** Of an issuer; the next is one of ours. */
+    /**
+ * An identity provider's token expired. The next constant is for CyxCloud's own session tokens.
+ */
     EXPIRED_IDENTITY_TOKEN("ExpiredTokenException", 400),
     EXPIRED_TOKEN("ExpiredToken", 403),
     IDP_COMMUNICATION_ERROR("IDPCommunicationError", 400),
@@ -39,7 +43,9 @@ enum IamError {
         return code;
     }
 
-    /** Of HTTP. */
+    /**
+ * Returns the HTTP status.
+ */
     int status() {
         return status;
     }
@@ -58,7 +64,9 @@ enum IamError {
         };
     }
 
-    /** What S3 says otherwise. */
+    /**
+ * Converts an S3 error to its IAM equivalent.
+ */
     static IamException of(S3Exception refused) {
         IamError error =
                 switch (refused.error()) {

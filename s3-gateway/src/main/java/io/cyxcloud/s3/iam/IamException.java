@@ -1,6 +1,8 @@
 package io.cyxcloud.s3.iam;
 
-/** A request that is refused, in IAM's terms. */
+/**
+ * Rejects a request with an IAM error.
+ */
 final class IamException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -7,17 +7,18 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What a request asks for: parameters that come as a form. */
+/**
+ * The form parameters of an IAM or STS request.
+ */
 record IamForm(Query parameters) {
     private static final Set<String> ALWAYS = Set.of("Action", "Version");
     private static final int ITEMS_USUAL = 100;
     private static final int ITEMS_MAX = 1_000;
 
     /**
-     * A part of a list.
-     *
-     * @param marker where the next part begins; null when there is none
-     */
+ * One page of a listing.
+ * @param marker the start of the next page, or null if this is the last
+ */
     record Page<T>(List<T> items, @Nullable String marker) {}
 
     String required(String name) {
@@ -29,12 +30,16 @@ record IamForm(Query parameters) {
         return value;
     }
 
-    /** Null where it is not given. */
+    /**
+ * Returns a parameter's value, or null if it is absent.
+ */
     @Nullable String first(String name) {
         return parameters.first(name);
     }
 
-    /** Refuses what would be passed over: the client means something by it. */
+    /**
+ * Rejects unsupported parameters, because ignoring one would go against the client's intent.
+ */
     void requireKnown(Set<String> names) {
         for (Query.Parameter parameter : parameters.parameters()) {
             String name = parameter.name();
@@ -48,14 +53,13 @@ record IamForm(Query parameters) {
     }
 
     /**
-     * The part of a list that is asked for.
-     *
-     * @param all by name
-     */
+ * Returns the requested page.
+ * @param all all items, sorted by name
+ */
     <T> Page<T> page(List<T> all, Function<T, String> name) {
         String prefix = parameters.first("PathPrefix");
         if (prefix != null && !prefix.equals("/")) {
-            return new Page<>(List.of(), null); // everything is in /
+            return new Page<>(List.of(), null); // every entity has the path /
         }
         String marker = parameters.first("Marker");
         String after = marker == null ? "" : ContinuationToken.decode(marker);
@@ -76,7 +80,7 @@ record IamForm(Query parameters) {
         if (!text.matches("[0-9]{1,4}")
                 || Integer.parseInt(text) < 1
                 || Integer.parseInt(text) > ITEMS_MAX) {
-            throw IamError.VALIDATION_ERROR.failure("MaxItems is a number from 1 to 1000.");
+            throw IamError.VALIDATION_ERROR.failure("MaxItems must be a number from 1 to 1000.");
         }
         return Integer.parseInt(text);
     }

@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Groups and who is in them. */
+/**
+ * Implements the IAM actions on groups and their members.
+ */
 final class IamGroups {
     private IamGroups() {}
 

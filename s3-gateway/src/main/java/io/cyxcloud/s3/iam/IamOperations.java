@@ -5,11 +5,17 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** The actions that there are, by name. Read only once it is made. */
+/**
+ * The registry of a service's actions, by name. Read-only after construction.
+ */
 final class IamOperations {
-    /** What an action does. */
+    /**
+ * Handles one action.
+ */
     interface Work {
-        /** Does it and writes what it results in; throws {@link IamException} when refused. */
+        /**
+ * Executes the action and writes its result. Throws {@link IamException} if the request is rejected.
+ */
         void answer(IamCall call, XmlWriter result);
     }
 
@@ -23,7 +29,9 @@ final class IamOperations {
         this.forAnybody = forAnybody;
     }
 
-    /** Those of IAM, for whom policies allow them. */
+    /**
+ * Returns the IAM actions, which require an allowing policy.
+ */
     static IamOperations ofIam() {
         IamOperations operations = new IamOperations(false);
         IamUsers.addTo(operations);
@@ -34,7 +42,9 @@ final class IamOperations {
         return operations;
     }
 
-    /** Those of STS, for anybody who has a key. */
+    /**
+ * Returns the STS actions, which any authenticated caller may attempt.
+ */
     static IamOperations ofSts() {
         IamOperations operations = new IamOperations(true);
         StsSessions.addTo(operations);
@@ -42,19 +52,17 @@ final class IamOperations {
     }
 
     /**
-     * Adds an action.
-     *
-     * @param parameters that it heeds; others are refused
-     */
+ * Registers an action.
+ * @param parameters the supported parameters; others are rejected
+ */
     void add(String action, Work work, String... parameters) {
         operations.put(action, new Operation(Set.of(parameters), work));
     }
 
     /**
-     * Does what a request asks for.
-     *
-     * @throws IamException also InvalidAction for what is not here
-     */
+ * Executes the request's action.
+ * @throws IamException if the request is rejected; InvalidAction for an unknown action
+ */
     void answer(IamCall call, XmlWriter result) {
         String action = call.form().required("Action");
         Operation operation = operations.get(action);

@@ -14,7 +14,9 @@ import io.cyxcloud.s3.identity.AccessKeyPair;
 import java.util.List;
 import java.util.Objects;
 
-/** Managed policies. Each has one version at a time, the default one. */
+/**
+ * Implements the IAM actions on managed policies. Only the default version of a policy is kept.
+ */
 final class IamPolicies {
     private IamPolicies() {}
 
@@ -49,7 +51,9 @@ final class IamPolicies {
                 "ListEntitiesForPolicy", IamPolicies::listHolders, "PolicyArn", "EntityFilter");
     }
 
-    /** The document that comes with a request, if it can be understood. */
+    /**
+ * Returns the request's validated policy document.
+ */
     static String document(IamCall call) {
         return IdentityPolicies.check(call.form().required("PolicyDocument"));
     }
@@ -83,7 +87,7 @@ final class IamPolicies {
 
     private static void list(IamCall call, XmlWriter out) {
         call.require(call.arn(Entity.policy("")));
-        boolean ofAws = "AWS".equals(call.form().first("Scope")); // there are none of AWS here
+        boolean ofAws = "AWS".equals(call.form().first("Scope")); // there are no AWS managed policies
         boolean onlyAttached = "true".equals(call.form().first("OnlyAttached"));
         List<EntityRow> holders = holders(call);
         List<EntityRow> policies =
@@ -107,7 +111,7 @@ final class IamPolicies {
     private static void replace(IamCall call, XmlWriter out) {
         if (!"true".equals(call.form().first("SetAsDefault"))) {
             throw IamError.INVALID_INPUT.failure(
-                    "A policy has one version at a time here: SetAsDefault must be true.");
+                    "SetAsDefault must be true, because only one version of a policy is kept.");
         }
         EntityRow policy = call.entity(call.policy());
         String document = document(call);

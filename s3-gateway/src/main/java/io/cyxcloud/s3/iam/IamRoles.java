@@ -13,7 +13,9 @@ import io.cyxcloud.s3.core.policy.TrustPolicy;
 import io.cyxcloud.s3.identity.AccessKeyPair;
 import java.util.Objects;
 
-/** Roles, and who may assume them. */
+/**
+ * Implements the IAM actions on roles and their trust policies.
+ */
 final class IamRoles {
     private IamRoles() {}
 

@@ -14,7 +14,9 @@ import io.cyxcloud.s3.identity.AccessKeyPair;
 import java.util.Comparator;
 import java.util.List;
 
-/** Users and their access keys. */
+/**
+ * Implements the IAM actions on users and their access keys.
+ */
 final class IamUsers {
     private IamUsers() {}
 
@@ -118,7 +120,7 @@ final class IamUsers {
                 return;
             }
         }
-        throw IamError.VALIDATION_ERROR.failure("Status is Active or Inactive, not " + status);
+        throw IamError.VALIDATION_ERROR.failure("Status must be Active or Inactive, not " + status);
     }
 
     private static void deleteKey(IamCall call, XmlWriter out) {
@@ -126,7 +128,9 @@ final class IamUsers {
         var _ = call.execute(new DeleteAccessKey(call.commandId(), accessKey, call.nowMs()));
     }
 
-    /** The access key that is named, which must be the user's. */
+    /**
+ * Returns the request's access key id, after checking that it belongs to the user.
+ */
     private static String keyOf(IamCall call) {
         UserRow user = call.userOrCaller();
         String accessKey = call.form().required("AccessKeyId");

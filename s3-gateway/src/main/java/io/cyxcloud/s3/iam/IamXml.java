@@ -6,11 +6,15 @@ import io.cyxcloud.s3.core.IsoTime;
 import io.cyxcloud.s3.core.XmlWriter;
 import java.util.function.BiConsumer;
 
-/** What several answers have in common. */
+/**
+ * Writes the XML elements that several IAM responses share.
+ */
 final class IamXml {
     private IamXml() {}
 
-    /** A page as a list, and where the next one begins. */
+    /**
+ * Writes a page of members and the marker of the next page.
+ */
     static <T> void page(
             XmlWriter out, String list, IamForm.Page<T> page, BiConsumer<XmlWriter, T> member) {
         out.open(list);

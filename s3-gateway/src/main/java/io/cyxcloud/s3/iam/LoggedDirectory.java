@@ -15,9 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * That of a cluster. It closes nothing.
- *
- * @param secrets under the master key that gateways have
+ * The IAM directory backed by a cluster's identity events. Does not own its dependencies.
+ * @param secrets encrypts secrets with the gateways' master key
  */
 public record LoggedDirectory(
         Identities identities, SecretSealer secrets, WebIdentities webIdentities)

@@ -16,10 +16,7 @@ import org.jose4j.keys.resolvers.HttpsJwksVerificationKeyResolver;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An issuer of OpenID Connect. Where its keys are is asked for with the first token; they are kept
- * for as long as it says, and fetched again when a token names another one, but not for each such
- * token: anybody may send some. Blocks; thread-safe.
- *
+ * Verifies the tokens of one OpenID Connect issuer. Discovery runs when the first token arrives. Keys are cached for as long as the issuer allows. A token with an unknown key triggers a refresh, which is rate limited because such tokens need no authentication. Blocking and thread-safe.
  * @see <a href="https://openid.net/specs/openid-connect-discovery-1_0.html">Discovery 1.0</a>
  */
 final class OidcIssuer {
@@ -28,7 +25,9 @@ final class OidcIssuer {
     private static final int CONNECT_MS = 3_000;
     private static final int READ_MS = 5_000;
 
-    /** How long a new key may go unnoticed, and an issuer that did not answer is left alone. */
+    /**
+ * The minimum interval between key refreshes, and the backoff after a failed discovery.
+ */
     private static final long PAUSE_MS = 5_000;
 
     private static final int SKEW_S_MAX = 60;
@@ -41,10 +40,9 @@ final class OidcIssuer {
     private long silentUntilNs = System.nanoTime(); // guarded by this
 
     /**
-     * Asks nobody yet.
-     *
-     * @param audiences a token must be for one of them
-     */
+ * Creates an issuer without contacting it.
+ * @param audiences the accepted audiences; a token must name one of them
+ */
     OidcIssuer(String url, List<String> audiences) {
         this.url = url;
         this.audiences = List.copyOf(audiences);
@@ -59,10 +57,9 @@ final class OidcIssuer {
     }
 
     /**
-     * What a token says that this issuer signed and that holds now.
-     *
-     * @throws IOException when the issuer does not say where its keys are
-     */
+ * Verifies a token's signature and validity, and returns its claims.
+ * @throws IOException if discovery fails
+ */
     JwtClaims verify(String token) throws IOException, InvalidJwtException {
         return consumer().processToClaims(token);
     }
@@ -71,7 +68,7 @@ final class OidcIssuer {
         JwtConsumer known = consumer;
         if (known == null) {
             if (silentUntilNs - System.nanoTime() > 0) {
-                throw new IOException(url + " did not answer a moment ago");
+                throw new IOException("discovery for " + url + " failed recently; try again in a few seconds");
             }
             try {
                 known = consumer(keysAddress());
@@ -89,7 +86,7 @@ final class OidcIssuer {
         JsonNode found = JSON.readTree(http.get(base + DISCOVERY).getBody());
         String keys = found.path("jwks_uri").asText();
         if (!found.path("issuer").asText().equals(url) || !WebIdentities.isSafe(keys)) {
-            throw new IOException(base + DISCOVERY + " is not that of " + url);
+            throw new IOException(base + DISCOVERY + " does not name the issuer " + url + " and a secure jwks_uri");
         }
         return keys;
     }

@@ -11,9 +11,13 @@ import io.cyxcloud.s3.core.policy.TrustPolicy;
 import io.cyxcloud.s3.identity.AccessKeyPair;
 import io.cyxcloud.s3.identity.SessionToken;
 
-/** STS: who asks, and temporary access keys. */
+/**
+ * Implements the STS actions for caller identity and temporary credentials.
+ */
 final class StsSessions {
-    /** 12 hours, AWS's most. */
+    /**
+ * 12 hours, AWS's maximum.
+ */
     static final int ROLE_SECONDS_MAX = 43_200;
 
     private static final int ROLE_SECONDS_USUAL = 3_600;
@@ -70,7 +74,7 @@ final class StsSessions {
                         .filter(row -> caller.root() || trusts(row, call))
                         .orElseThrow(() -> call.unauthorized(asked.arn()));
         Session before = caller.session();
-        int secondsMax = before == null ? ROLE_SECONDS_MAX : ROLE_SECONDS_USUAL; // as AWS has it
+        int secondsMax = before == null ? ROLE_SECONDS_MAX : ROLE_SECONDS_USUAL; // AWS's limit for role chaining
         write(
                 call.directory(),
                 out,
@@ -117,7 +121,9 @@ final class StsSessions {
                 .close();
     }
 
-    /** How long the session of a role is to last. */
+    /**
+ * Returns the requested duration of a role session.
+ */
     static int roleSeconds(IamForm form, int max) {
         return seconds(form, ROLE_SECONDS_USUAL, max);
     }
@@ -130,7 +136,7 @@ final class StsSessions {
         int seconds = text.matches("[0-9]{1,6}") ? Integer.parseInt(text) : 0;
         if (seconds < SECONDS_MIN || seconds > max) {
             throw IamError.VALIDATION_ERROR.failure(
-                    "DurationSeconds is from %d to %d here.".formatted(SECONDS_MIN, max));
+                    "DurationSeconds must be between %d and %d.".formatted(SECONDS_MIN, max));
         }
         return seconds;
     }

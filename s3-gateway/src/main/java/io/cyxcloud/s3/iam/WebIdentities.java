@@ -12,11 +12,15 @@ import org.jose4j.jwt.consumer.JwtConsumer;
 import org.jose4j.jwt.consumer.JwtConsumerBuilder;
 import org.jspecify.annotations.Nullable;
 
-/** The issuers whose tokens say who somebody is. Blocks; thread-safe. */
+/**
+ * Verifies web identity tokens against the configured OpenID Connect issuers. Blocking and thread-safe.
+ */
 public final class WebIdentities {
     public static final WebIdentities NONE = new WebIdentities(Map.of());
 
-    /** Reads, and believes nothing. */
+    /**
+ * Parses a token without verifying it, only to find its issuer.
+ */
     private static final JwtConsumer READER =
             new JwtConsumerBuilder()
                     .setSkipAllValidators()
@@ -27,21 +31,22 @@ public final class WebIdentities {
     private final Map<String, OidcIssuer> issuers = new TreeMap<>();
 
     /**
-     * Knows these issuers, and asks them for their keys when tokens come.
-     *
-     * @param audiences by URL of an issuer: whom its tokens may be for
-     */
+ * Registers the issuers. Their keys are fetched on first use.
+ * @param audiences the accepted audiences, by issuer URL
+ */
     public WebIdentities(Map<String, List<String>> audiences) {
         audiences.forEach((url, names) -> {
             if (!isSafe(url) || names.isEmpty()) {
                 throw new IllegalArgumentException(
-                        "issuer %s: expected an https URL, and audiences".formatted(url));
+                        "issuer %s: expected an https URL and at least one audience".formatted(url));
             }
             issuers.put(url, new OidcIssuer(url, names));
         });
     }
 
-    /** Whether nobody on the way can answer instead: by TLS, or without leaving the machine. */
+    /**
+ * Returns whether the URL is safe from interception: it uses TLS or a loopback address.
+ */
     static boolean isSafe(String url) {
         try {
             URI uri = URI.create(url);
@@ -55,10 +60,9 @@ public final class WebIdentities {
     }
 
     /**
-     * Whom a token is about.
-     *
-     * @throws IamException InvalidIdentityToken, ExpiredTokenException, IDPCommunicationError
-     */
+ * Verifies a token and returns its identity.
+ * @throws IamException InvalidIdentityToken, ExpiredTokenException, IDPCommunicationError
+ */
     WebIdentity verify(String token) {
         try {
             String url = String.valueOf(READER.processToClaims(token).getIssuer());

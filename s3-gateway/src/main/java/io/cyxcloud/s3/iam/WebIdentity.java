@@ -5,13 +5,14 @@ import io.cyxcloud.s3.core.policy.ConditionValues;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom a token of an issuer is about.
- *
+ * The identity in a verified web identity token.
  * @param provider the issuer without its scheme, as trust policies name it
- * @param audience whom the token was made for
+ * @param audience the token's accepted audience
  */
 record WebIdentity(String provider, String subject, String audience) {
-    /** What conditions see of it, besides what they see of any request. */
+    /**
+ * Adds this identity's condition keys to those of the request.
+ */
     ConditionValues values(ConditionValues others) {
         return (key, tag) -> value(key, tag, others);
     }

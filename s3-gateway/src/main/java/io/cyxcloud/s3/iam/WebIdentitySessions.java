@@ -8,7 +8,9 @@ import io.cyxcloud.s3.core.policy.Requester;
 import io.cyxcloud.s3.core.policy.TrustPolicy;
 import java.util.Set;
 
-/** STS's AssumeRoleWithWebIdentity: for whom an issuer knows, and who needs no access key. */
+/**
+ * Implements STS AssumeRoleWithWebIdentity, which authenticates with an issuer's token instead of an access key.
+ */
 final class WebIdentitySessions {
     static final String ACTION = "AssumeRoleWithWebIdentity";
 
@@ -18,11 +20,10 @@ final class WebIdentitySessions {
     private WebIdentitySessions() {}
 
     /**
-     * Answers a request, which needs no signature.
-     *
-     * @param values what conditions see of any request
-     * @param nowMs Unix ms
-     */
+ * Handles a request, which needs no signature.
+ * @param values the request's global condition key values
+ * @param nowMs the current time in Unix ms
+ */
     static void answer(
             IamForm form,
             IamDirectory directory,

@@ -14,9 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows {@code cyx.identity-events} from their beginning: one thread, which tells {@link
- * UserCredentials} once it has read all there was. When it cannot go on, a key that was deleted
- * since might be taken: nothing is known then, until everything has been read again. Thread-safe.
+ * Follows {@code cyx.identity-events} from the beginning on its own thread, and publishes the users to {@link UserCredentials} once it has caught up. If reading fails, the users are withdrawn until the topic has been read again, so that a deleted key is not accepted. Thread-safe.
  */
 public final class IdentityFollower implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(IdentityFollower.class);
@@ -30,7 +28,9 @@ public final class IdentityFollower implements AutoCloseable {
     private final IntegrityView integrity;
     private @Nullable EventTail<IdentityEvent> tail; // guarded by this
 
-    /** Begins to read. */
+    /**
+ * Starts the follower thread.
+ */
     public IdentityFollower(KafkaAccess kafka, UserCredentials credentials) {
         this.kafka = kafka;
         this.credentials = credentials;
@@ -72,10 +72,10 @@ public final class IdentityFollower implements AutoCloseable {
                 }
             } catch (RuntimeException e) {
                 if (!isClosed()) {
-                    LOG.error("users cannot be read, only the root key is taken: {}", e, e);
+                    LOG.error("cannot read users; only the root key is accepted: {}", e, e);
                 }
             } finally {
-                credentials.know(null); // whatever ended it: keys may be disabled unheard
+                credentials.know(null); // keys may be disabled while nothing is reading the topic
             }
             pause();
         }
@@ -93,9 +93,7 @@ public final class IdentityFollower implements AutoCloseable {
             }
             if (!reading.isThere()) {
                 throw new IllegalStateException(
-                        "there is no topic "
-                                + Topics.IDENTITY_EVENTS.name()
-                                + ": 'cyxcloud topics create' makes it");
+                        "there is no topic " + Topics.IDENTITY_EVENTS.name() + "; run 'cyxcloud topics create'");
             }
             AccessKeys users = new AccessKeys();
             reading.drain((_, _, event) -> users.apply(event));

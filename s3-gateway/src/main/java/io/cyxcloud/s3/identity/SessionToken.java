@@ -3,16 +3,16 @@ package io.cyxcloud.s3.identity;
 import io.cyxcloud.s3.core.Session;
 
 /**
- * What gateways know of a temporary access key: it is in the token that comes with each request,
- * sealed, and nowhere else.
- *
- * @param ownerId of the user or the role
- * @param expiresMs Unix ms
- * @param policy what it may do at most, JSON; empty for all that the user or the role may
+ * The state of a temporary access key. It is stored only in the encrypted token that accompanies each request.
+ * @param ownerId the id of the user or role
+ * @param expiresMs the expiry time in Unix ms
+ * @param policy the session policy as JSON; empty if the session has all permissions of the user or role
  */
 public record SessionToken(
         String secret, String ownerId, Session session, long expiresMs, String policy) {
-    /** Without the secret. */
+    /**
+ * Omits the secret.
+ */
     @Override
     public String toString() {
         return "SessionToken[" + ownerId + ", " + session + "]";

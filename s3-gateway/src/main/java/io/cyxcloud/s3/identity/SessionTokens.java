@@ -10,12 +10,16 @@ import io.cyxcloud.ingest.seal.SecretSealer;
 import io.cyxcloud.s3.core.S3Error;
 import java.util.Base64;
 
-/** Seals session tokens, as secrets in the log are, for their access key alone. Thread-safe. */
+/**
+ * Encrypts session tokens in the same way as secrets in the event log, binding each to its access key. Thread-safe.
+ */
 public final class SessionTokens {
     private static final AvroCodec<SealedSecret> SEALED = AvroCodec.ofEvents(SealedSecret.class);
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** So that no secret in the log is ever a token, nor the other way round. */
+    /**
+ * Separates the two domains, so that a logged secret cannot pass as a token or vice versa.
+ */
     private static final String SUBJECT = "session ";
 
     private final SecretSealer secrets;
@@ -24,7 +28,9 @@ public final class SessionTokens {
         this.secrets = secrets;
     }
 
-    /** The token as clients send it. */
+    /**
+ * Returns the encrypted token in the form that clients send.
+ */
     public String seal(String accessKey, SessionToken token) {
         try {
             String text = JSON.writeValueAsString(token);
@@ -32,15 +38,14 @@ public final class SessionTokens {
                     .withoutPadding()
                     .encodeToString(SEALED.encode(secrets.seal(SUBJECT + accessKey, text)));
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException(e); // text and numbers can be written
+            throw new IllegalStateException(e); // unreachable: the token holds only strings and numbers
         }
     }
 
     /**
-     * Opens what {@link #seal} made for this access key.
-     *
-     * @throws io.cyxcloud.s3.core.S3Exception InvalidToken
-     */
+ * Decrypts a token that {@link #seal} produced for this access key.
+ * @throws io.cyxcloud.s3.core.S3Exception InvalidToken
+ */
     public SessionToken open(String accessKey, String token) {
         try {
             SealedSecret sealed = SEALED.decode(Base64.getUrlDecoder().decode(token));

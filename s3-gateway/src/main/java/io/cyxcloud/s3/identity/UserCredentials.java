@@ -13,8 +13,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The root key, which always counts, and the users' keys, once it is known which there are: until
- * then no key is called unknown. Secrets are opened for each request and not kept. Thread-safe.
+ * Resolves the root key and users' access keys. The root key always works. Until the users are loaded, other keys get ServiceUnavailable rather than being reported as unknown. Secrets are decrypted per request and not cached. Thread-safe.
  */
 public final class UserCredentials implements Credentials {
     private final Credential root;
@@ -29,10 +28,9 @@ public final class UserCredentials implements Credentials {
     }
 
     /**
-     * Says which users there are, or, with null, that it is not known.
-     *
-     * @param known goes on to be folded
-     */
+ * Publishes the users.
+ * @param known the live fold of identity events, or null if it is unavailable
+ */
     public void know(@Nullable AccessKeys known) {
         users = known;
     }
@@ -59,9 +57,8 @@ public final class UserCredentials implements Credentials {
     }
 
     /**
-     * Worth no more than the lasting key that it comes from, if any, and than the role while it is
-     * there.
-     */
+ * A temporary key is valid only while its source access key and its role, if any, exist.
+ */
     @Override
     public Credential temporary(String accessKey, String token, long nowMs) {
         SessionToken known = tokens.open(accessKey, token);
@@ -73,7 +70,7 @@ public final class UserCredentials implements Credentials {
             Credential source =
                     find(session.sourceKey()).orElseThrow(S3Error.INVALID_TOKEN::failure);
             if (!session.hasRole() && !source.ownerId().equals(known.ownerId())) {
-                throw S3Error.INVALID_TOKEN.failure(); // the key is another user's by now
+                throw S3Error.INVALID_TOKEN.failure(); // the source key now belongs to another user
             }
             if (!session.hasRole()) {
                 return source.temporary(accessKey, known.secret(), session);

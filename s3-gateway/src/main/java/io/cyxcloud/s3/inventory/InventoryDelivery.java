@@ -27,9 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes inventories when they are due. Of all gateways the one does it that has the partition of
- * {@code cyx.bucket-events}: it reads that from the beginning, and so knows what buckets want. One
- * inventory is made at a time, on a thread of its own, while the first one goes on to listen.
+ * Generates inventory reports when they are due. Only the gateway that is assigned the partition of {@code cyx.bucket-events} does so; it reads the topic from the beginning to learn the configurations. One report is generated at a time, on a separate thread, so that polling continues.
  */
 public final class InventoryDelivery implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(InventoryDelivery.class);
@@ -42,16 +40,18 @@ public final class InventoryDelivery implements AutoCloseable {
     private final KafkaAccess kafka;
     private final InventoryObjects objects;
     private final RecordDecoder<BucketEvent> decoder = RecordDecoder.lenient(Topics.BUCKET_EVENTS);
-    private final FaultPauses pauses = new FaultPauses("the delivery of inventories");
+    private final FaultPauses pauses = new FaultPauses("inventory delivery");
     private final ExecutorService making = Executors.newVirtualThreadPerTaskExecutor();
     private final Thread thread;
     private volatile boolean closing;
 
-    // of the thread
+    // confined to the polling thread
     private WantedInventories wanted = new WantedInventories();
     private @Nullable UnderWay underWay;
 
-    /** Starts. */
+    /**
+ * Starts the polling thread.
+ */
     public InventoryDelivery(KafkaAccess kafka, InventoryObjects objects) {
         this.kafka = kafka;
         this.objects = objects;
@@ -65,7 +65,7 @@ public final class InventoryDelivery implements AutoCloseable {
         making.shutdownNow();
         try {
             if (!thread.join(STOP_MAX)) {
-                LOG.warn("the delivery of inventories does not stop in time");
+                LOG.warn("inventory delivery did not stop within the shutdown timeout");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -102,7 +102,9 @@ public final class InventoryDelivery implements AutoCloseable {
                         .allMatch(partition -> consumer.currentLag(partition).orElse(1) == 0);
     }
 
-    /** Begins with the next one when the last has ended. */
+    /**
+ * Starts the next due report once the previous one has finished.
+ */
     private void goOn() {
         if (underWay != null) {
             if (!underWay.ended().isDone()) {
@@ -119,14 +121,16 @@ public final class InventoryDelivery implements AutoCloseable {
         }
     }
 
-    /** Whether there is no more to do about it. */
+    /**
+ * Generates a report. Returns false if it should be retried.
+ */
     private boolean make(Due due) {
         try {
             objects.write(due);
             return true;
         } catch (S3Exception | OutOfHistoryException e) {
             LOG.warn(
-                    "the inventory {} of {} as of {} is not made: {}",
+                    "skipping inventory report {} of {} as of {}: {}",
                     due.configuration().id(),
                     due.bucket(),
                     Instant.ofEpochMilli(due.atMs()),
@@ -140,7 +144,9 @@ public final class InventoryDelivery implements AutoCloseable {
         }
     }
 
-    /** Another gateway goes on, with what it reads itself. */
+    /**
+ * Drops the schedule on revocation. The next owner rebuilds it from the topic.
+ */
     private final class Handover implements ConsumerRebalanceListener {
         @Override
         public void onPartitionsRevoked(Collection<TopicPartition> partitions) {

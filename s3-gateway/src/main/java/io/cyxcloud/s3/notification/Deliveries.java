@@ -19,11 +19,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers batches to one target: what is about one key in order, other keys beside it. What the
- * target does not take is offered again, after pauses that grow, until it does. For one thread.
+ * Delivers batches of notifications to one target, in order per key and concurrently across keys. Failed deliveries are retried with exponential backoff until they succeed. Not thread-safe.
  */
 final class Deliveries implements AutoCloseable {
-    /** Keys that are told of at once. */
+    /**
+ * The maximum number of keys that are delivered concurrently.
+ */
     private static final int LANES_MAX = 16;
 
     private record Key(String bucket, String key) {}
@@ -40,7 +41,9 @@ final class Deliveries implements AutoCloseable {
         this.pauses = pauses;
     }
 
-    /** Returns when the target has all. */
+    /**
+ * Blocks until the target has accepted the entire batch.
+ */
     void deliver(List<ObjectNotification> batch) throws InterruptedException {
         Map<Key, Queue<ObjectNotification>> waiting = new LinkedHashMap<>();
         for (ObjectNotification told : batch) {
@@ -56,7 +59,9 @@ final class Deliveries implements AutoCloseable {
         }
     }
 
-    /** Takes out what the target has; the first fault ends all. */
+    /**
+ * Attempts delivery and removes the accepted notifications. Stops at the first failure and returns it.
+ */
     private @Nullable IOException offer(Iterable<Queue<ObjectNotification>> waiting)
             throws InterruptedException {
         AtomicReference<@Nullable IOException> fault = new AtomicReference<>();
@@ -74,7 +79,9 @@ final class Deliveries implements AutoCloseable {
         return fault.get();
     }
 
-    /** Whether the target has them all. */
+    /**
+ * Returns whether the target accepted all notifications of this key.
+ */
     private boolean offer(
             Queue<ObjectNotification> ofKey, AtomicReference<@Nullable IOException> fault)
             throws InterruptedException {

@@ -18,7 +18,7 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Appends each message to a topic, by the object's bucket and key; makes the topic on first use.
+ * Produces each message to a Kafka topic, keyed by bucket and object key. Creates the topic on first use.
  */
 final class KafkaTarget implements Target {
     private static final Duration CLOSE_MAX = Duration.ofSeconds(5);
@@ -78,7 +78,9 @@ final class KafkaTarget implements Target {
         producer.close(CLOSE_MAX);
     }
 
-    /** With the brokers' own numbers of partitions and replicas. */
+    /**
+ * Creates the topic with the brokers' default partition count and replication factor.
+ */
     private synchronized void ensureTopic() throws ExecutionException, InterruptedException {
         if (exists) {
             return;

@@ -8,8 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Brings the operator's targets what buckets want them to be told: at least once, and in order for
- * each key. Any number of processes may do it at once; they share the work.
+ * Delivers S3 event notifications to the configured targets, at least once and in order per key. Any number of processes can share the work.
  */
 public final class Notifications implements AutoCloseable {
     private final List<TargetFeed> feeds = new ArrayList<>();
@@ -17,11 +16,10 @@ public final class Notifications implements AutoCloseable {
     private Notifications() {}
 
     /**
-     * Starts.
-     *
-     * @param targets by name
-     * @param region that messages say
-     */
+ * Starts one feed per target.
+ * @param targets the target addresses by name
+ * @param region the region to report in messages
+ */
     public static Notifications start(
             Map<String, TargetAddress> targets, KafkaAccess kafka, String region) {
         Notifications notifications = new Notifications();

@@ -3,13 +3,14 @@ package io.cyxcloud.s3.notification;
 import io.cyxcloud.events.notification.ObjectNotification;
 import java.io.IOException;
 
-/** Takes messages. Thread-safe. */
+/**
+ * A destination for notification messages. Thread-safe.
+ */
 interface Target extends AutoCloseable {
     /**
-     * Returns when it has the message.
-     *
-     * @throws IOException when it may not have it
-     */
+ * Blocks until the destination has accepted the message.
+ * @throws IOException if the message may not have been delivered
+ */
     void deliver(ObjectNotification told, String message) throws IOException, InterruptedException;
 
     @Override

@@ -3,24 +3,31 @@ package io.cyxcloud.s3.notification;
 import java.net.URI;
 import java.util.regex.Pattern;
 
-/** Where a target is. */
+/**
+ * The address of a notification target.
+ */
 public sealed interface TargetAddress {
-    /** Takes each message as the body of a POST. */
+    /**
+ * Receives each message as the body of a POST.
+ */
     record Webhook(URI uri) implements TargetAddress {}
 
-    /** A topic of the Kafka that has the log. */
+    /**
+ * A topic in the Kafka cluster that holds the event log.
+ */
     record KafkaTopic(String name) implements TargetAddress {}
 
-    /** Where the log's own topics are: what a client wrote there would end the cluster. */
+    /**
+ * The prefix of the event log's topics. Client-controlled records there would break the cluster.
+ */
     String RESERVED_PREFIX = "cyx.";
 
     Pattern TOPIC = Pattern.compile("[a-zA-Z0-9._-]{1,249}");
 
     /**
-     * Reads {@code http://HOST...}, {@code https://HOST...} and {@code kafka:TOPIC}.
-     *
-     * @throws IllegalArgumentException when it is none of them
-     */
+ * Parses {@code http://HOST...}, {@code https://HOST...} or {@code kafka:TOPIC}.
+ * @throws IllegalArgumentException if the text has another form or names a reserved topic
+ */
     static TargetAddress parse(String text) {
         URI uri = URI.create(text);
         String scheme = uri.getScheme() == null ? "" : uri.getScheme();
@@ -33,7 +40,7 @@ public sealed interface TargetAddress {
                     text + ": expected http://HOST/PATH, https://HOST/PATH or kafka:TOPIC");
         }
         if (topic.startsWith(RESERVED_PREFIX) || topic.startsWith("_")) {
-            throw new IllegalArgumentException(topic + " is a topic of the cluster's own");
+            throw new IllegalArgumentException(topic + " is reserved for internal use; choose another topic");
         }
         return new KafkaTopic(topic);
     }

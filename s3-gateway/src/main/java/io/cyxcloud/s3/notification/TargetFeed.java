@@ -27,12 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings one target what it is to be told. Each target has a consumer group of its own, so that
- * none waits for another; its position is committed when the target has everything before it.
- *
- * <p>One thread polls, also while a batch is being delivered by another, so that a target that is
- * down does not cost the group its member. When partitions go to somebody else, what is under way
- * is given up, and delivered by the other one.
+ * Consumes and delivers one target's notifications. Each target has its own consumer group, so targets do not block each other. An offset is committed once the target has accepted everything before it.
+ * 
+ * <p>One thread keeps polling while another delivers, so an unavailable target does not evict the consumer from its group. When partitions are revoked, the delivery in flight is abandoned and the new owner repeats it.
  */
 final class TargetFeed implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TargetFeed.class);
@@ -54,7 +51,9 @@ final class TargetFeed implements AutoCloseable {
 
     private volatile @Nullable Future<?> underWay;
 
-    /** Starts. */
+    /**
+ * Starts the polling thread.
+ */
     TargetFeed(String name, Target target, KafkaAccess kafka, String region) {
         this.name = name;
         this.kafka = kafka;
@@ -69,10 +68,10 @@ final class TargetFeed implements AutoCloseable {
     public void close() {
         closing = true;
         pauses.close();
-        abandon(); // no interrupt: who does not leave the group in order holds it up
+        abandon(); // no interrupt: a consumer that does not leave its group cleanly delays the rebalance
         try {
             if (!thread.join(STOP_MAX)) {
-                LOG.warn("notification target {} is left behind: it does not stop in time", name);
+                LOG.warn("notification target {} did not stop within the shutdown timeout", name);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -96,7 +95,7 @@ final class TargetFeed implements AutoCloseable {
                 }
             } catch (InterruptedException e) {
                 return;
-            } catch (RuntimeException e) { // a broker is away, or the group has changed
+            } catch (RuntimeException e) { // a broker is unavailable, or the group has rebalanced
                 abandon();
                 if (!closing) {
                     pauses.pause(e);
@@ -105,7 +104,9 @@ final class TargetFeed implements AutoCloseable {
         }
     }
 
-    /** Whether the target has them all; not when the partitions went to somebody else. */
+    /**
+ * Returns true once the target has accepted all records, or false if the delivery was abandoned.
+ */
     private boolean deliver(
             KafkaConsumer<byte[], byte[]> consumer, ConsumerRecords<byte[], byte[]> records)
             throws InterruptedException {
@@ -128,7 +129,7 @@ final class TargetFeed implements AutoCloseable {
                 if (closing) {
                     abandon();
                 }
-                var _ = consumer.poll(Duration.ZERO); // all is paused: it says that we live
+                var _ = consumer.poll(Duration.ZERO); // all partitions are paused; this poll only keeps the group membership
             } catch (CancellationException e) {
                 return false;
             } catch (ExecutionException e) {
@@ -153,7 +154,9 @@ final class TargetFeed implements AutoCloseable {
         }
     }
 
-    /** Of partitions, between members of the group. */
+    /**
+ * Abandons the delivery in flight when partitions move between group members.
+ */
     private final class Handover implements ConsumerRebalanceListener {
         private final KafkaConsumer<byte[], byte[]> consumer;
 
@@ -166,7 +169,9 @@ final class TargetFeed implements AutoCloseable {
             abandon();
         }
 
-        /** Nothing may come while a delivery that was given up is still to be noticed. */
+        /**
+ * Pauses new partitions, so that no records arrive before an abandoned delivery is noticed.
+ */
         @Override
         public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
             consumer.pause(partitions);

@@ -10,7 +10,9 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 
-/** Posts each message; any answer of 2xx means that it was taken. */
+/**
+ * POSTs each message to a URL. Any 2xx response counts as delivered.
+ */
 final class WebhookTarget implements Target {
     private static final Duration CONNECT_MAX = Duration.ofSeconds(5);
     private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
@@ -37,7 +39,7 @@ final class WebhookTarget implements Target {
                         .build();
         HttpResponse<Void> answer = client.send(request, BodyHandlers.discarding());
         if (answer.statusCode() / 100 != 2) {
-            throw new IOException("it answered " + answer.statusCode());
+            throw new IOException("the webhook returned HTTP " + answer.statusCode());
         }
     }
 

@@ -37,7 +37,7 @@ class AccessLogTest {
                     return write(request);
                 });
         int more = 100;
-        // one may be in the writer's hands
+        // The writer may already hold one record.
         IntStream.range(0, AccessLog.WAITING_MAX + 1 + more)
                 .forEach(i -> log.ended(request("r" + i)));
         assertThat(log.lostCount()).isBetween((long) more, more + 1L);

@@ -20,7 +20,9 @@ class FormDataTest {
     private static final String BOUNDARY = "xX--xX";
     private static final String TYPE = "multipart/form-data; charset=utf-8; boundary=\"xX--xX\"";
 
-    /** Gives what is there in pieces of random sizes. */
+    /**
+ * Returns a source that delivers the bytes in fragments of random size.
+ */
     private static BodySource pieces(byte[] all, Random random) {
         ByteBuffer left = ByteBuffer.wrap(all);
         return into -> {
@@ -35,7 +37,9 @@ class FormDataTest {
         };
     }
 
-    /** Bytes that often begin like a delimiter, and never hold one. */
+    /**
+ * Returns bytes with many delimiter prefixes but no complete delimiter.
+ */
     private static byte[] content(Random random) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         String decoy = "\r\n--" + BOUNDARY;
@@ -80,7 +84,7 @@ class FormDataTest {
             FormData form = FormData.of(pieces(wire.toByteArray(), random), TYPE);
             for (int i = 0; i < count; i++) {
                 assertThat(form.next()).isEqualTo(new FormData.Part("p" + i, null));
-                if (random.nextInt(4) > 0) { // or it is passed over
+                if (random.nextInt(4) > 0) { // otherwise the part is skipped
                     assertThat(read(form, random)).isEqualTo(parts.get(i));
                 }
             }
@@ -101,10 +105,10 @@ class FormDataTest {
                             () -> {
                                 FormData form = FormData.of(pieces(cut, new Random(1)), TYPE);
                                 while (form.next() != null) {
-                                    // to the end
+                                    // read all parts
                                 }
                             })
-                    .as("cut at %d", length)
+                    .as("truncated at %d", length)
                     .isInstanceOf(S3Exception.class);
         }
         FormData form = FormData.of(pieces(whole, new Random(1)), TYPE);

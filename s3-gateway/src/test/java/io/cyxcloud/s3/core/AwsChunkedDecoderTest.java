@@ -36,7 +36,9 @@ class AwsChunkedDecoderTest {
         return "%x;chunk-signature=%s\r\n%s\r\n".formatted(size, signature, "a".repeat(size));
     }
 
-    /** Feeds the wire in pieces of the sizes that {@code random} gives; null: byte by byte. */
+    /**
+ * Feeds the input in fragments of random size, or byte by byte if {@code random} is null.
+ */
     private static byte[] decode(
             AwsChunkedDecoder decoder,
             byte[] wire,
@@ -96,12 +98,14 @@ class AwsChunkedDecoderTest {
         }
     }
 
-    /** Every bit of the framing, and some of the data. */
+    /**
+ * Flips every bit of the framing and a sample of the data.
+ */
     @Test
     void anyFlippedBitIsRefusedUnlessItChangesOnlyCaseOrWhiteSpace() {
         Random random = new Random(SEED);
         byte[] sent = exampleWithTrailer("");
-        // the last blank line may be anything that ends the body
+        // The final blank line is excluded, because anything that ends the body is accepted there.
         for (int at = 0; at < sent.length - 2; at++) {
             boolean amidData = sent[at] == 'a' && sent[at - 1] == 'a' && sent[at + 1] == 'a';
             if (amidData && random.nextInt(2_000) > 0) {

@@ -40,7 +40,7 @@ class CorsRulesTest {
         "https://a.example.com, GET, '', shop",
         "https://a.example.com, PUT, x-amz-meta-a|CONTENT-TYPE, shop",
         "https://.example.com, GET, '', shop",
-        "https://a.example.com, GET, authorization, ", // the second rule allows no header at all
+        "https://a.example.com, GET, authorization, ", // the second rule allows no headers
         "https://a.example.com, DELETE, '', ",
         "https://example.com, PUT, '', ",
         "https://a.example.com.evil.org, PUT, '', ",

@@ -205,7 +205,7 @@ class GrammarTest {
         "if-unmodified-since, 'Thu, 01 Jan 1970 00:16:39 GMT', FAILED"
     })
     void preconditions(String header, String value, Preconditions.Outcome expected) {
-        long modifiedMs = 1_000_500; // half a second past what a header can say
+        long modifiedMs = 1_000_500; // HTTP dates cannot express the extra half second
         assertThat(
                         Preconditions.judge(
                                 Headers.of(Map.of(header, value)), "", "e", modifiedMs, 2_000_000))
@@ -373,7 +373,7 @@ class GrammarTest {
                     }
                 });
         Headers headers = Headers.of(fields);
-        assertThat(CustomerKey.ofSource(headers)).isNull(); // they are about the copy
+        assertThat(CustomerKey.ofSource(headers)).isNull(); // the headers describe the destination, not the source
         if (!error.isEmpty()) {
             assertRefused(S3Error.valueOf(error), () -> AskedEncryption.of(headers));
             return;

@@ -6,7 +6,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class RequestRatesTest {
-    /** A clock of {@link System#nanoTime} may be about to overflow. */
+    /**
+ * Starts just before {@link System#nanoTime} overflows.
+ */
     private static final long START_NS = Long.MAX_VALUE - 10;
 
     private static int admitted(RequestRates rates, String key, int count, long nowNs) {

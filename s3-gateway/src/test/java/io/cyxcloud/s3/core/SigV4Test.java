@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The examples that AWS publishes with its description of the signature. */
+/**
+ * Verifies the examples from AWS's SigV4 documentation.
+ */
 class SigV4Test {
     private static final String ACCESS_KEY = "AKIAIOSFODNN7EXAMPLE";
     private static final Credentials KEYS =
@@ -94,7 +96,7 @@ class SigV4Test {
                         "x-amz-content-sha256",
                         "44ce7dd67c959e0d3524ffac1771dfbba87d2b6b4b4e99e42034a8b803f8b072");
         verify("PUT", "/test%24file.text", headers, NOW);
-        // some clients send what they should have encoded as it is
+        // Some clients do not percent-encode reserved characters.
         verify("PUT", "/test$file.text", headers, NOW);
     }
 

@@ -13,7 +13,9 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class NeedsTest {
-    /** They ask key by key, or when the form is read. */
+    /**
+ * These are authorized per key, or after the form is read.
+ */
     private static final Set<Operation> WITHOUT =
             Set.of(Operation.DELETE_OBJECTS, Operation.POST_OBJECT);
 
@@ -38,7 +40,7 @@ class NeedsTest {
                             && !operation.name().matches("LIST_OBJECT.*|OBJECT_LOCK_CONF.*");
             String target = onObject ? "/b/k" : "/b?replication";
             assertThat(needs(operation, "GET", target).isEmpty())
-                    .as("%s needs nothing", operation)
+                    .as("%s requires no permission", operation)
                     .isEqualTo(WITHOUT.contains(operation));
         }
     }

@@ -12,7 +12,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What is not heeded meets no condition. */
+/**
+ * Tests that request values which an action ignores cannot satisfy a condition.
+ */
 class RequestValuesTest {
     private static final Map<String, String> TAGGED = Map.of("x-amz-tagging", "team=x");
 

@@ -22,7 +22,7 @@ class AdmissionTest {
         assertThat(admission.inFlight()).isEqualTo(1);
         Admission.Place other = enter();
         assertThat(admission.enter()).isNull();
-        slow.setWaiting(false); // goes on, though all places are taken
+        slow.setWaiting(false); // resumes even though the limit is reached
         assertThat(admission.inFlight()).isEqualTo(3);
         other.close();
         assertThat(admission.enter()).isNull();

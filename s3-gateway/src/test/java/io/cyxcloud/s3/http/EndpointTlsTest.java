@@ -36,7 +36,7 @@ class EndpointTlsTest {
 
         PemPair.replace(files.certificate(), second.chainPem());
         tls.poll(taken::add);
-        assertThat(taken).as("half of it").isEmpty();
+        assertThat(taken).as("only the certificate was replaced").isEmpty();
         PemPair.replace(files.key(), "nonsense");
         tls.poll(taken::add);
         Files.delete(files.key());
@@ -47,7 +47,7 @@ class EndpointTlsTest {
         tls.poll(taken::add);
         assertThat(taken).hasSize(1);
         tls.poll(taken::add);
-        assertThat(taken).as("taken once").hasSize(1);
+        assertThat(taken).as("applied only once").hasSize(1);
     }
 
     @Test

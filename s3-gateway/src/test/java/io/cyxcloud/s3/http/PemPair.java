@@ -54,7 +54,9 @@ public record PemPair(X509Certificate certificate, String chainPem, String keyPe
                 pem("PRIVATE KEY", keys.getKey("a", PASSWORD.toCharArray()).getEncoded()));
     }
 
-    /** Puts both where an endpoint finds them, each at once. */
+    /**
+ * Writes the endpoint's certificate and key files, each atomically.
+ */
     public GatewayConfig.Tls write(Path folder) throws IOException {
         return new GatewayConfig.Tls(
                 replace(folder.resolve("endpoint.crt"), chainPem),

@@ -11,7 +11,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Given an issuer over HTTP, when a token comes: whom it is about, or why it is refused. */
+/**
+ * Tests token verification against an issuer served over HTTP.
+ */
 class WebIdentitiesTest {
     private TokenIssuer issuer;
     private WebIdentities identities;

@@ -35,7 +35,9 @@ class DeliveriesTest {
                 0);
     }
 
-    /** Every third request fails: nothing is lost, and what is about one key stays in order. */
+    /**
+ * Every third request fails. Nothing is lost, and each key's notifications stay in order.
+ */
     @Test
     void aWebhookThatFailsGetsEverythingInOrder() throws Exception {
         List<String> taken = Collections.synchronizedList(new ArrayList<>());

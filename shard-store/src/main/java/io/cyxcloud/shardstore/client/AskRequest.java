@@ -8,7 +8,9 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** One frame there, one frame back: every request that moves no payload. */
+/**
+ * A request without a payload: one request frame and one response frame.
+ */
 final class AskRequest<A, T> extends Request<T> {
     private final int versionMin;
     private final LongFunction<Frame.Opening> question;
@@ -17,10 +19,11 @@ final class AskRequest<A, T> extends Request<T> {
     private @Nullable A answer;
 
     /**
-     * @param question makes the frame for a request id
-     * @param answerType the only frame that answers it
-     * @param result what its future completes with
-     */
+ * Creates the request.
+ * @param question builds the request frame for a request id
+ * @param answerType the only valid response frame type
+ * @param result maps the response to the future's value
+ */
     AskRequest(
             int versionMin,
             LongFunction<Frame.Opening> question,
@@ -60,7 +63,7 @@ final class AskRequest<A, T> extends Request<T> {
             future.completeExceptionally(
                     failure != null
                             ? failure
-                            : new ShardException(ShardFailure.PROTOCOL, "no answer"));
+                            : new ShardException(ShardFailure.PROTOCOL, "no response"));
         }
     }
 }

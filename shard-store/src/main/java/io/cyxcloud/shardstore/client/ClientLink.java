@@ -14,9 +14,7 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection to a node, over whichever transport: checks who answers, exchanges HELLO, sends
- * requests and gives frames to the requests they belong to. Lives on its channel's event loop.
- * Frames of requests that have ended are dropped.
+ * One connection to a node, over TCP or QUIC. Verifies the peer's identity, exchanges HELLO, sends requests and routes response frames to them. Frames for completed requests are dropped. Confined to the channel's event loop.
  */
 final class ClientLink {
     private static final int VERSION_OF_TRACES = 3;
@@ -55,14 +53,16 @@ final class ClientLink {
         this.channel = channel;
     }
 
-    /** TLS is done: checks who it is and says HELLO on the lane that speaks for the connection. */
+    /**
+ * Verifies the peer after the TLS handshake and sends HELLO on the control lane.
+ */
     void begin(SSLSession session, FrameLane first) {
         try {
             PeerIdentity peer = PeerTls.peer(session);
             if (!peer.equals(expected)) {
                 breakOff(
                         new ShardException(
-                                ShardFailure.REFUSED, peer + " answers, not " + expected));
+                                ShardFailure.REFUSED, "connected to " + peer + " instead of " + expected));
                 return;
             }
         } catch (ShardException e) {
@@ -79,7 +79,9 @@ final class ClientLink {
         return Frame.Hello.of(versionMax, config.requestsInFlightMax(), config.bytesInFlightMax());
     }
 
-    /** A frame on any lane; the caller releases DATA. */
+    /**
+ * Handles a frame from any lane. The caller releases DATA buffers.
+ */
     void read(Frame frame) {
         if (!verified) {
             return;
@@ -106,7 +108,7 @@ final class ClientLink {
                     Frame.HealthOk _ ->
                     answer(frame);
             case Frame.Opening _, Frame.Cancel _, Frame.Trace _ ->
-                    breakOff(new ShardException(ShardFailure.PROTOCOL, "a request from a node"));
+                    breakOff(new ShardException(ShardFailure.PROTOCOL, "unexpected request frame from a node"));
         }
     }
 
@@ -135,7 +137,7 @@ final class ClientLink {
         Request<?> request = inFlight.get(frame.requestId());
         if (request == null) {
             if (frame.requestId() > lastRequestId) {
-                breakOff(new ShardException(ShardFailure.PROTOCOL, "answer to no request"));
+                breakOff(new ShardException(ShardFailure.PROTOCOL, "response to an unknown request"));
             }
             return;
         }
@@ -174,16 +176,20 @@ final class ClientLink {
             request.lane.finish();
         }
         if (isWorn() && inFlight.isEmpty()) {
-            breakOff(new ShardException(ShardFailure.UNAVAILABLE, "connection had its requests"));
+            breakOff(new ShardException(ShardFailure.UNAVAILABLE, "connection reached its request limit"));
         }
     }
 
-    /** Nothing more begins; once it is idle another connection takes its place. */
+    /**
+ * Returns whether this QUIC connection has reached its request limit. It is replaced once it is idle.
+ */
     private boolean isWorn() {
         return control != null && control.isOfOneRequest() && lastRequestId >= quicRequestsMax;
     }
 
-    /** Whether there is room for the request now. */
+    /**
+ * Returns whether the connection has capacity to start the request now.
+ */
     boolean fits(Request<?> request) {
         if (cause != null || isWorn()) {
             return false; // closing, or about to
@@ -204,8 +210,7 @@ final class ClientLink {
                     request,
                     new ShardException(
                             ShardFailure.REFUSED,
-                            "%s speaks version %d of the protocol, which has no such request"
-                                    .formatted(expected, version)));
+                            "%s uses protocol version %d, which does not support this request".formatted(expected, version)));
             return;
         }
         channel.open((lane, failure) -> {
@@ -213,7 +218,7 @@ final class ClientLink {
                 if (inFlight.get(request.id) == request) {
                     end(
                             request,
-                            new ShardException(ShardFailure.UNAVAILABLE, "no stream: " + failure));
+                            new ShardException(ShardFailure.UNAVAILABLE, "cannot open a stream: " + failure));
                 }
                 return;
             }
@@ -236,7 +241,9 @@ final class ClientLink {
         }
     }
 
-    /** Gives a request up; false when it is not in flight here. */
+    /**
+ * Cancels and fails a request. Returns false if the request is not in flight on this connection.
+ */
     boolean abandon(Request<?> request, ShardException failure) {
         if (request.id == 0 || inFlight.get(request.id) != request) {
             return false;
@@ -247,7 +254,7 @@ final class ClientLink {
             end(request, failure);
             breakOff(
                     new ShardException(
-                            ShardFailure.UNAVAILABLE, "nothing from the node for too long"));
+                            ShardFailure.UNAVAILABLE, "the node has been unresponsive for too long"));
         } else {
             end(request, failure);
         }
@@ -258,7 +265,9 @@ final class ClientLink {
         return inFlight.isEmpty();
     }
 
-    /** Ends the connection and every request on it. */
+    /**
+ * Closes the connection and fails all of its requests.
+ */
     void breakOff(ShardException failure) {
         if (cause == null) {
             cause = failure;
@@ -266,14 +275,18 @@ final class ClientLink {
         channel.close();
     }
 
-    /** Nobody waits for ever for a peer that accepts and stays silent. */
+    /**
+ * Closes the connection if HELLO has not arrived, so that a silent peer cannot block requests forever.
+ */
     void breakOffUnlessReady() {
         if (!isReady()) {
-            breakOff(new ShardException(ShardFailure.UNAVAILABLE, "no HELLO in time"));
+            breakOff(new ShardException(ShardFailure.UNAVAILABLE, "timed out waiting for HELLO"));
         }
     }
 
-    /** There may be room for more. */
+    /**
+ * Starts queued requests after capacity may have become available.
+ */
     void roomChanged() {
         owner.drain();
     }
@@ -286,14 +299,16 @@ final class ClientLink {
         }
     }
 
-    /** A lane has closed: over TCP the connection, over QUIC one request. */
+    /**
+ * Handles a closed lane, which ends the connection over TCP and a single request over QUIC.
+ */
     void laneClosed(FrameLane lane) {
         if (!lane.isOfOneRequest()) {
             closed();
             return;
         }
         if (lane == control) {
-            breakOff(new ShardException(ShardFailure.UNAVAILABLE, "the node ends the connection"));
+            breakOff(new ShardException(ShardFailure.UNAVAILABLE, "the node closed the connection"));
             return;
         }
         for (Request<?> request : List.copyOf(inFlight.values())) {
@@ -303,7 +318,9 @@ final class ClientLink {
         }
     }
 
-    /** The channel underneath has closed. */
+    /**
+ * Fails all in-flight requests after the underlying channel has closed.
+ */
     void closed() {
         if (closed) {
             return;
@@ -315,7 +332,7 @@ final class ClientLink {
                         : new ShardException(ShardFailure.UNAVAILABLE, "connection closed");
         cause = failure;
         boolean wasIdle = inFlight.isEmpty();
-        // first, so that nothing new begins here
+        // Notify the owner first, so that it starts no new requests on this connection.
         owner.closed(this, failure, isReady(), wasIdle);
         for (Request<?> request : List.copyOf(inFlight.values())) {
             end(request, failure);

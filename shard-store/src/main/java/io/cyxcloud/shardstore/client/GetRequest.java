@@ -11,7 +11,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the blocks that cover the range, checks each, and answers with the range alone. */
+/**
+ * Receives the blocks that cover a range, verifies their checksums and returns only the requested range.
+ */
 final class GetRequest extends Request<ByteBuf> {
     private final ShardId shard;
     private final int offset;
@@ -60,7 +62,9 @@ final class GetRequest extends Request<ByteBuf> {
         throw unexpected(frame);
     }
 
-    /** From the first block's start to the end of the range. */
+    /**
+ * Returns the number of bytes from the start of the first block to the end of the range.
+ */
     private int bytesNeeded() {
         return lengthBytes == 0 ? 0 : offset % ShardLimits.BLOCK_SIZE_BYTES + lengthBytes;
     }
@@ -88,7 +92,7 @@ final class GetRequest extends Request<ByteBuf> {
         }
         ByteBuf range = slice.cut(offset, lengthBytes);
         if (!future.complete(range)) {
-            range.release(); // cancelled
+            range.release(); // The caller cancelled the future.
         }
     }
 }

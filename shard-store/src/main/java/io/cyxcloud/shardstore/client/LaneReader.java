@@ -5,7 +5,9 @@ import io.cyxcloud.shardstore.protocol.FrameLane;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
-/** Gives the frames of one lane to its link. On the link's event loop. */
+/**
+ * Forwards the frames of one lane to its link. Runs on the link's event loop.
+ */
 final class LaneReader extends ChannelInboundHandlerAdapter {
     private final ClientLink link;
     private final FrameLane lane;

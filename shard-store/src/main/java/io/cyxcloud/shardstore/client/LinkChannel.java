@@ -4,15 +4,23 @@ import io.cyxcloud.shardstore.protocol.FrameLane;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link ClientLink} runs over. On its event loop. */
+/**
+ * The transport underneath a {@link ClientLink}. Confined to the link's event loop.
+ */
 interface LinkChannel {
-    /** Whether a request could have a lane now. */
+    /**
+ * Returns whether a lane can be opened for a request now.
+ */
     boolean hasRoom();
 
-    /** A lane for a request, or why there is none; called at once or soon. */
+    /**
+ * Opens a lane for a request. The callback receives the lane or the failure, possibly synchronously.
+ */
     void open(BiConsumer<@Nullable FrameLane, @Nullable Throwable> opened);
 
-    /** The kernel's or the library's own measure where there is one, else what HELLO took. */
+    /**
+ * Returns the round-trip time measured by the kernel or library if available, else the HELLO round trip.
+ */
     long roundTripNanos(long helloNanos);
 
     void close();

@@ -18,18 +18,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Requests to one node over at most one connection, which is opened when first needed. Requests
- * wait here, first come first served, while it opens, has no room, or the node has asked for time.
- * A QUIC connection that does not come about is made over TCP; when that works, UDP counts as
- * blocked for a time. After a failed connect, requests fail at once until the backoff has passed.
- *
- * <p>{@link #submit} and {@link #close} from any thread; everything else on one event loop, which
- * is also the channel's.
+ * Sends requests to one node over at most one lazily opened connection. Requests queue in FIFO order while the connection is opening or at capacity, or while the node signals backpressure. If a QUIC connect fails, TCP is tried; if TCP works, UDP is treated as blocked for a while. After a failed connect, requests fail immediately until the backoff expires.
+ * 
+ * <p>{@link #submit} and {@link #close} are thread-safe. Everything else runs on the channel's event loop.
  */
 final class NodeConnection {
     private static final Logger LOG = LoggerFactory.getLogger(NodeConnection.class);
 
-    /** Of the time for which UDP counts as blocked, each time that it still is: up to 64 times. */
+    /**
+ * The QUIC retry interval doubles each time UDP is still blocked, up to 64 times its initial value.
+ */
     private static final int QUIC_DOUBLINGS_MAX = 6;
 
     private final NodeId node;
@@ -71,14 +69,16 @@ final class NodeConnection {
         loop = threads.group().next();
     }
 
-    /** Takes a request over; its future tells the rest. */
+    /**
+ * Takes ownership of a request. The outcome is reported through its future.
+ */
     void submit(Request<?> request) {
         int limit = config.requestsInFlightMax() + config.requestsWaitingMax();
         if (admitted.incrementAndGet() > limit) {
             admitted.decrementAndGet();
             request.conclude(
                     new ShardException(
-                            ShardFailure.BUSY, "too many requests wait for node " + node));
+                            ShardFailure.BUSY, "too many requests are queued for node " + node));
             return;
         }
         try {
@@ -109,7 +109,7 @@ final class NodeConnection {
         stopIdleTimer();
         request.timer =
                 loop.schedule(
-                        () -> giveUp(request, ShardFailure.TIMEOUT, "no answer in time"),
+                        () -> giveUp(request, ShardFailure.TIMEOUT, "request timed out"),
                         config.requestTimeoutMs(),
                         TimeUnit.MILLISECONDS);
         var _ =
@@ -132,12 +132,14 @@ final class NodeConnection {
                 transport.mode(), transport.place().apply(node), roundTripNanos, works);
     }
 
-    /** The caller cancelled its future. */
+    /**
+ * Abandons a request whose future the caller cancelled.
+ */
     private void withdraw(Request<?> request) {
         try {
             loop.execute(() -> giveUp(request, ShardFailure.REFUSED, "cancelled"));
         } catch (RejectedExecutionException e) {
-            // The loop has ended and with it the channel, which concluded every request.
+            // The event loop has stopped, and closing its channel has completed every request.
         }
     }
 
@@ -152,12 +154,14 @@ final class NodeConnection {
         }
     }
 
-    /** Begins what has room. */
+    /**
+ * Starts as many queued requests as the connection has capacity for.
+ */
     void drain() {
         if (draining || link == null || holdBackUntilNanos - System.nanoTime() > 0) {
             return;
         }
-        draining = true; // concluding a request may lead back here
+        draining = true; // Guards against reentry, because completing a request calls this method.
         try {
             while (link != null && !waiting.isEmpty() && link.fits(waiting.peek())) {
                 link.begin(waiting.remove());
@@ -167,7 +171,9 @@ final class NodeConnection {
         }
     }
 
-    /** Ends a request that is neither waiting nor in flight any more. */
+    /**
+ * Completes a request that is no longer queued or in flight.
+ */
     void conclude(Request<?> request, @Nullable ShardException failure) {
         request.concluded = true;
         if (request.timer != null) {
@@ -179,7 +185,9 @@ final class NodeConnection {
         startIdleTimer();
     }
 
-    /** The node is busy: nothing new is sent to it for so long. */
+    /**
+ * Stops sending new requests for the given time because the node is busy.
+ */
     void holdBack(int ms) {
         int waitMs = Math.min(ms, config.backoffMsMax());
         holdBackUntilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs);
@@ -206,7 +214,9 @@ final class NodeConnection {
         return new ClientLink(node, this, config, transport, channel);
     }
 
-    /** Closes a link that is not ready in time. */
+    /**
+ * Closes the link if it does not become ready within the timeout.
+ */
     void limitOpening(ClientLink opening, Channel channel) {
         var timeout =
                 loop.schedule(
@@ -256,7 +266,7 @@ final class NodeConnection {
             return;
         }
         LOG.info(
-                "node {} over {}, round trip {} us",
+                "connected to node {} over {}, round trip {} us",
                 node,
                 dialsQuic ? "QUIC" : "TCP",
                 TimeUnit.NANOSECONDS.toMicros(measuredNanos));
@@ -272,7 +282,9 @@ final class NodeConnection {
         }
     }
 
-    /** The channel is gone or never came: fails what waits for it. */
+    /**
+ * Handles a closed channel or failed connect by reconnecting or by failing the queued requests.
+ */
     private void lost(ShardException cause, boolean backOff) {
         boolean quicDidNotCome = connecting && dialsQuic;
         link = null;
@@ -289,7 +301,7 @@ final class NodeConnection {
             retryNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(backoffMs);
         }
         if (!backOff && !closed && !waiting.isEmpty()) {
-            connect(prefersQuic()); // an idle connection closed just when it was wanted again
+            connect(prefersQuic()); // An idle connection closed just as a new request arrived.
             return;
         }
         while (!waiting.isEmpty()) {
@@ -315,7 +327,9 @@ final class NodeConnection {
         }
     }
 
-    /** Fails every request and closes the channel, soon. */
+    /**
+ * Asynchronously fails every request and closes the channel.
+ */
     void close() {
         try {
             loop.execute(() -> {
@@ -328,7 +342,7 @@ final class NodeConnection {
                 }
             });
         } catch (RejectedExecutionException e) {
-            // The loop has ended, and the channel with it.
+            // The event loop has stopped and has closed the channel.
         }
     }
 

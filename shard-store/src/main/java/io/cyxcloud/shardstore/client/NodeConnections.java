@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
-/** The connections to one node, used in turn. Thread-safe. */
+/**
+ * The connections to one node, used round-robin. Thread-safe.
+ */
 record NodeConnections(NodeEndpoint at, List<NodeConnection> members, AtomicInteger turn) {
     static NodeConnections to(
             NodeId node,

@@ -9,7 +9,9 @@ import io.cyxcloud.shardstore.protocol.ShardException;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
-/** Completes only after the channel has let go of the payload: callers may reuse its memory. */
+/**
+ * Uploads a shard. Completes only after the channel has released the payload, so callers may reuse its memory.
+ */
 final class PutRequest extends Request<Void> {
     private final ShardId shard;
     private final ByteBuf payload;

@@ -28,23 +28,23 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
-/** Opens QUIC, each connection on a UDP socket of its own. On one event loop. */
+/**
+ * Opens QUIC connections, each on its own UDP socket. Runs on one event loop.
+ */
 final class QuicDialer {
     private static final FrameEncoder ENCODER = new FrameEncoder();
 
     /**
-     * UDP has nobody to say that a process is gone, so a connection on which nothing arrives for so
-     * long is over; the next request makes another.
-     */
+ * UDP does not signal that a peer has died, so a connection closes after this long without traffic. The next request reconnects.
+ */
     private static final int SILENCE_MS_MAX = 10_000;
 
     private QuicDialer() {}
 
     /**
-     * Connects.
-     *
-     * @param failed runs when there was no handshake in time; what comes later, the link tells
-     */
+ * Starts connecting to the owner's node.
+ * @param failed called if the handshake does not complete in time; the link reports later failures
+ */
     static void dial(NodeConnection owner, EventLoop loop, Consumer<Throwable> failed) {
         InetSocketAddress node = new InetSocketAddress(owner.at().host(), owner.at().port());
         if (node.isUnresolved()) {
@@ -116,14 +116,16 @@ final class QuicDialer {
             SSLEngine engine = quic.sslEngine();
             if (lane == null || engine == null) {
                 link.breakOff(
-                        new ShardException(ShardFailure.UNAVAILABLE, "no stream: " + failure));
+                        new ShardException(ShardFailure.UNAVAILABLE, "cannot open a stream: " + failure));
             } else {
                 link.begin(engine.getSession(), lane);
             }
         });
     }
 
-    /** A stream a request. */
+    /**
+ * Opens one QUIC stream per request.
+ */
     private static final class Streams implements LinkChannel {
         private final QuicChannel quic;
         private @Nullable ClientLink link;
@@ -167,11 +169,13 @@ final class QuicDialer {
 
         @Override
         public void close() {
-            QuicSetup.close(quic, ShardFailure.UNAVAILABLE, "the client is done");
+            QuicSetup.close(quic, ShardFailure.UNAVAILABLE, "closed by the client");
         }
     }
 
-    /** What the connection itself has to say. */
+    /**
+ * Handles connection-level QUIC events.
+ */
     private static final class Watch extends ChannelInboundHandlerAdapter {
         private final ClientLink link;
 
@@ -189,8 +193,7 @@ final class QuicDialer {
                                 close.isApplicationClose()
                                         ? ShardFailure.ofCode(close.error())
                                         : ShardFailure.UNAVAILABLE,
-                                "the node ends the connection: "
-                                        + new String(close.reason(), StandardCharsets.UTF_8)));
+                                "the node closed the connection: " + new String(close.reason(), StandardCharsets.UTF_8)));
             }
             context.fireUserEventTriggered(event);
         }

@@ -10,23 +10,28 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call on its way. After it was submitted it belongs to its connection's event loop. Ends by
- * exactly one {@link #conclude}, which lets go of buffers and completes the future.
+ * One client call. After submission it is confined to its connection's event loop. {@link #conclude} is called exactly once to release buffers and complete the future.
  */
 abstract sealed class Request<T> permits PutRequest, GetRequest, AskRequest {
     final CompletableFuture<T> future = new CompletableFuture<>();
 
-    /** What it is part of; null for nothing that somebody wants to see. */
+    /**
+ * The caller's trace context, or null if the call is not traced.
+ */
     final @Nullable TraceContext trace = TraceContext.current();
 
-    /** Payload bytes it keeps in flight. */
+    /**
+ * Payload bytes counted against the in-flight limit.
+ */
     final int costBytes;
 
     long id;
     long startedNanos;
     boolean concluded;
 
-    /** Where it speaks; null while it waits for a lane. */
+    /**
+ * The request's lane, or null until one is assigned.
+ */
     @Nullable FrameLane lane;
 
     @Nullable ScheduledFuture<?> timer;
@@ -35,21 +40,31 @@ abstract sealed class Request<T> permits PutRequest, GetRequest, AskRequest {
         this.costBytes = costBytes;
     }
 
-    /** Writes what opens the request, on the lane it has. */
+    /**
+ * Writes the request's opening frames to the lane.
+ */
     abstract void begin(FrameLane on);
 
-    /** The oldest protocol version that has the request. */
+    /**
+ * Returns the oldest protocol version that supports the request.
+ */
     int versionMin() {
         return Frame.Hello.VERSION_FIRST;
     }
 
-    /** Takes a frame; true when it completes the answer. Throws ShardException to fail. */
+    /**
+ * Handles a response frame and returns true if the response is complete. Throws ShardException to fail the request.
+ */
     abstract boolean accept(Frame frame);
 
-    /** Completes the future: with the answer when {@code failure} is null. Called once. */
+    /**
+ * Completes the future, successfully if {@code failure} is null. Called once.
+ */
     abstract void conclude(@Nullable ShardException failure);
 
-    /** Whether the peer has stopped taking bytes of it. */
+    /**
+ * Returns whether request bytes are still stuck in the channel because the peer is not reading.
+ */
     boolean unsent() {
         return false;
     }

@@ -22,16 +22,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Talks to storage nodes: connections opened when needed and shared by all requests to a node,
- * requests interleaved. Thread-safe; no method blocks except {@link #close}.
- *
- * <p>Futures fail with {@link ShardException}. They complete on event loops: whoever continues
- * there must not block. Cancelling one tells the node to stop, as far as it has not begun. The peer
- * must show the certificate of the very node asked for, else REFUSED. While a node cannot be
- * reached, its requests fail with UNAVAILABLE at once.
+ * Client for storage nodes. Connections are opened on demand and multiplex all requests to a node. Thread-safe; only {@link #close} blocks.
+ * 
+ * <p>Futures fail with {@link ShardException}. They complete on event loops, so callbacks must not block. Cancelling a future cancels any work that the node has not yet started. A request fails with REFUSED if the peer's certificate does not name the requested node, and immediately with UNAVAILABLE while the node is unreachable.
  */
 public final class ShardClient implements AutoCloseable {
-    /** A version that has delete, inventory, verify and health. */
+    /**
+ * The protocol version that added delete, list, verify and health.
+ */
     private static final int VERSION_SECOND = 2;
 
     private final ShardClientConfig config;
@@ -42,7 +40,9 @@ public final class ShardClient implements AutoCloseable {
     private final ConcurrentHashMap<NodeId, NodeConnections> nodes = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    /** With event loops of its own. Throws IOException when the TLS files cannot be used. */
+    /**
+ * Creates a client with its own event loops. Throws IOException if the TLS files are unusable.
+ */
     public ShardClient(ShardClientConfig config, TlsFiles tls) throws IOException {
         this(
                 config,
@@ -52,13 +52,17 @@ public final class ShardClient implements AutoCloseable {
                 TransportConfig.of(Transport.AUTO));
     }
 
-    /** On shared event loops, which stay open when the client closes. */
+    /**
+ * Creates a client on shared event loops, which it does not close.
+ */
     public ShardClient(ShardClientConfig config, TlsFiles tls, NetThreads threads)
             throws IOException {
         this(config, tls, threads, TransportConfig.of(Transport.AUTO));
     }
 
-    /** On shared event loops, over the transports that are said. */
+    /**
+ * Creates a client on shared event loops with the given transport settings.
+ */
     public ShardClient(
             ShardClientConfig config, TlsFiles tls, NetThreads threads, TransportConfig transport)
             throws IOException {
@@ -80,12 +84,10 @@ public final class ShardClient implements AutoCloseable {
     }
 
     /**
-     * Stores a shard; completes when the node says it is durable.
-     *
-     * @param payload the whole shard; one reference is taken over and released exactly once, before
-     *     the future completes and when nothing reads the bytes any more
-     * @param blake3 hash of the payload, which the node checks: CORRUPT when it differs
-     */
+ * Stores a shard. The future completes when the node confirms that the shard is durable.
+ * @param payload the entire shard; the client takes one reference and releases it exactly once, after the last read of the bytes and before the future completes
+ * @param blake3 hash of the payload; the node responds with CORRUPT on a mismatch
+ */
     public CompletableFuture<Void> put(
             NodeId node, NodeEndpoint at, ShardId id, ByteBuf payload, Bytes blake3) {
         if (payload.readableBytes() > ShardLimits.SHARD_SIZE_BYTES_MAX
@@ -95,15 +97,14 @@ public final class ShardClient implements AutoCloseable {
             return CompletableFuture.failedFuture(
                     new ShardException(
                             ShardFailure.REFUSED,
-                            "shard of " + length + " bytes, hash of " + blake3.size()));
+                            "invalid shard or hash size: " + length + " and " + blake3.size() + " bytes"));
         }
         return submit(node, at, new PutRequest(id, payload, blake3));
     }
 
     /**
-     * Reads a range, checked block by block against the checksums stored with the shard. The caller
-     * releases the buffer. REFUSED when the range is not inside the shard.
-     */
+ * Reads a range and verifies it against the shard's stored block checksums. The caller releases the buffer. Fails with REFUSED if the range is outside the shard.
+ */
     public CompletableFuture<ByteBuf> get(
             NodeId node, NodeEndpoint at, ShardId id, int offset, int lengthBytes) {
         if (offset < 0
@@ -111,12 +112,14 @@ public final class ShardClient implements AutoCloseable {
                 || (long) offset + lengthBytes > ShardLimits.SHARD_SIZE_BYTES_MAX) {
             return CompletableFuture.failedFuture(
                     new ShardException(
-                            ShardFailure.REFUSED, "range " + offset + "+" + lengthBytes));
+                            ShardFailure.REFUSED, "invalid range " + offset + "+" + lengthBytes));
         }
         return submit(node, at, new GetRequest(id, offset, lengthBytes));
     }
 
-    /** Size and hash of a shard; NOT_FOUND when the node does not hold it. */
+    /**
+ * Returns a shard's size and hash. Fails with NOT_FOUND if the node does not hold the shard.
+ */
     public CompletableFuture<ShardStat> stat(NodeId node, NodeEndpoint at, ShardId id) {
         return submit(
                 node,
@@ -128,7 +131,9 @@ public final class ShardClient implements AutoCloseable {
                         Frame.StatOk::stat));
     }
 
-    /** Completes when the node answers. */
+    /**
+ * Checks that the node responds.
+ */
     public CompletableFuture<Void> ping(NodeId node, NodeEndpoint at) {
         return submit(
                 node,
@@ -141,9 +146,8 @@ public final class ShardClient implements AutoCloseable {
     }
 
     /**
-     * Has a shard deleted; completes when that is durable, also when there was none. REFUSED unless
-     * this process places or repairs shards or is an operator's.
-     */
+ * Deletes a shard. Completes when the deletion is durable or the shard does not exist. Fails with REFUSED unless this process has the placement, repair or operator role.
+ */
     public CompletableFuture<Void> delete(NodeId node, NodeEndpoint at, ShardId id) {
         return submit(
                 node,
@@ -156,11 +160,9 @@ public final class ShardClient implements AutoCloseable {
     }
 
     /**
-     * The next shards of a range of the node's inventory; go on with {@link ShardRange#behind}
-     * while the page says more. What is stored or deleted meanwhile may or may not be in it.
-     *
-     * @param countMax 1 to {@link ShardLimits#PAGE_SHARDS_MAX}
-     */
+ * Lists one page of the node's shards in a range. Continue with {@link ShardRange#behind} while more pages remain. Concurrent puts and deletes may or may not be reflected.
+ * @param countMax 1 to {@link ShardLimits#PAGE_SHARDS_MAX}
+ */
     public CompletableFuture<ShardPage> list(
             NodeId node, NodeEndpoint at, ShardRange range, int countMax) {
         return submit(
@@ -174,9 +176,8 @@ public final class ShardClient implements AutoCloseable {
     }
 
     /**
-     * Has the node read a shard from its disk and compare it with its checksums and its hash:
-     * CORRUPT when it differs, NOT_FOUND without it.
-     */
+ * Makes the node read a shard from disk and verify its checksums and hash. Fails with CORRUPT on a mismatch and NOT_FOUND if the shard is absent.
+ */
     public CompletableFuture<ShardStat> verify(NodeId node, NodeEndpoint at, ShardId id) {
         return submit(
                 node,
@@ -188,7 +189,9 @@ public final class ShardClient implements AutoCloseable {
                         Frame.StatOk::stat));
     }
 
-    /** How the node says it is. */
+    /**
+ * Returns the node's own health report.
+ */
     public CompletableFuture<NodeReport> health(NodeId node, NodeEndpoint at) {
         return submit(
                 node,
@@ -200,7 +203,7 @@ public final class ShardClient implements AutoCloseable {
                         Frame.HealthOk::health));
     }
 
-    @SuppressWarnings("NullAway") // what a future of Void completes with
+    @SuppressWarnings("NullAway") // A future of Void completes with null.
     private static Void nothing(Frame answer) {
         return null;
     }
@@ -226,12 +229,14 @@ public final class ShardClient implements AutoCloseable {
             return old;
         }
         if (old != null) {
-            old.close(); // the node has moved
+            old.close(); // The node's endpoint has changed.
         }
         return NodeConnections.to(node, at, config, transport, credentials, threads);
     }
 
-    /** Fails what is under way with UNAVAILABLE and closes every connection. */
+    /**
+ * Fails in-flight requests with UNAVAILABLE and closes every connection.
+ */
     @Override
     public void close() {
         closed = true;

@@ -1,19 +1,18 @@
 package io.cyxcloud.shardstore.client;
 
 /**
- * Limits of a {@link ShardClient}. A request larger than {@code bytesInFlightMax} goes out alone.
- *
- * @param threads event loops, when the client makes its own: 1 to 64
+ * Limits of a {@link ShardClient}. A request larger than {@code bytesInFlightMax} is sent on its own.
+ * @param threads number of event loops if the client creates its own, 1 to 64
  * @param connectionsPerNode 1 to 8
- * @param nodesMax nodes it talks to at once
- * @param requestsInFlightMax sent and not answered, of one connection
- * @param bytesInFlightMax payload bytes of those
- * @param requestsWaitingMax requests that wait for room, of one connection; more fail with BUSY
- * @param connectTimeoutMs for TCP, and again for TLS with HELLO
- * @param requestTimeoutMs from the call to the answer, waiting and connecting included
- * @param backoffMsMin wait after a first failed connect; requests fail at once meanwhile
- * @param backoffMsMax the wait doubles up to this
- * @param idleTimeoutMs a connection without requests for so long is closed
+ * @param nodesMax maximum number of distinct nodes
+ * @param requestsInFlightMax maximum in-flight requests per connection
+ * @param bytesInFlightMax maximum in-flight payload bytes per connection
+ * @param requestsWaitingMax maximum queued requests per connection; further requests fail with BUSY
+ * @param connectTimeoutMs applies to the TCP connect, and again to the TLS handshake with HELLO
+ * @param requestTimeoutMs time from call to response, including queueing and connecting
+ * @param backoffMsMin backoff after the first failed connect; requests fail immediately during a backoff
+ * @param backoffMsMax upper bound of the exponential backoff
+ * @param idleTimeoutMs idle time after which a connection is closed
  */
 public record ShardClientConfig(
         int threads,

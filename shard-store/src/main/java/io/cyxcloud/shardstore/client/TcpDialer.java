@@ -23,7 +23,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Opens TLS over TCP. On one event loop. */
+/**
+ * Opens TLS connections over TCP. Runs on one event loop.
+ */
 final class TcpDialer {
     private static final FrameEncoder ENCODER = new FrameEncoder();
     private static final int CLOSE_NOTIFY_MS = 500;
@@ -33,10 +35,9 @@ final class TcpDialer {
     private TcpDialer() {}
 
     /**
-     * Connects.
-     *
-     * @param failed runs when there was no TCP connection; what comes later, the link tells
-     */
+ * Starts connecting to the owner's node.
+ * @param failed called if the TCP connect fails; the link reports later failures
+ */
     static void dial(NodeConnection owner, EventLoop loop, Consumer<Throwable> failed) {
         ShardClientConfig config = owner.config();
         new Bootstrap()
@@ -77,7 +78,9 @@ final class TcpDialer {
         owner.limitOpening(link, channel);
     }
 
-    /** Every request shares the one lane. */
+    /**
+ * Multiplexes all requests over a single lane.
+ */
     private record OneLane(Channel channel, FrameLane lane) implements LinkChannel {
         @Override
         public boolean hasRoom() {
@@ -89,7 +92,9 @@ final class TcpDialer {
             opened.accept(lane, null);
         }
 
-        /** HELLO also waits for two event loops, which on a busy machine is most of it. */
+        /**
+ * Prefers the kernel's estimate, because event loop delays dominate the HELLO round trip on a busy machine.
+ */
         @Override
         public long roundTripNanos(long helloNanos) {
             if (channel instanceof EpollSocketChannel socket) {

@@ -1,11 +1,19 @@
 package io.cyxcloud.shardstore.client;
 
-/** How a client reaches nodes. */
+/**
+ * The transport that a client uses to reach nodes.
+ */
 public enum Transport {
-    /** TCP inside the datacenter, QUIC across. */
+    /**
+ * TCP within a datacenter and QUIC between datacenters.
+ */
     AUTO,
-    /** TLS over TCP, always. */
+    /**
+ * Always TLS over TCP.
+ */
     TCP,
-    /** QUIC wherever UDP passes, else TCP. */
+    /**
+ * QUIC unless UDP is blocked, otherwise TCP.
+ */
     QUIC
 }

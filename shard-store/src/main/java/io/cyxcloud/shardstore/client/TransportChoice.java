@@ -4,23 +4,26 @@ import io.cyxcloud.shardstore.client.TransportConfig.Place;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Which transport the next connection to a node uses. TLS over TCP costs a fraction of QUIC's CPU
- * time, so it serves where round trips are short; across datacenters a lost segment would hold up
- * every request on a TCP connection, and none but its own over QUIC.
+ * Chooses the transport for the next connection to a node. TLS over TCP needs far less CPU than QUIC, so it is used for short round trips. Between datacenters, a lost packet would stall every request on a TCP connection but only one request over QUIC.
  */
 final class TransportChoice {
-    /** Between rooms of one datacenter less, between datacenters usually more. */
+    /**
+ * Round trips are shorter than this within a datacenter and usually longer between datacenters.
+ */
     static final long LONG_ROUND_TRIP_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /** No connection has measured it yet. */
+    /**
+ * Marks a round-trip time that has not been measured yet.
+ */
     static final long UNMEASURED = -1;
 
     private TransportChoice() {}
 
     /**
-     * @param roundTripNanos of the last connection, or {@link #UNMEASURED}
-     * @param quicWorks false without the library, and for a time after only TCP got through
-     */
+ * Returns whether to connect over QUIC.
+ * @param roundTripNanos round-trip time of the last connection, or {@link #UNMEASURED}
+ * @param quicWorks false if the native library is missing, or for a while after only TCP succeeded
+ */
     static boolean quic(Transport mode, Place place, long roundTripNanos, boolean quicWorks) {
         if (!quicWorks) {
             return false;

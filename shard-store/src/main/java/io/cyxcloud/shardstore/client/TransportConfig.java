@@ -6,18 +6,14 @@ import io.cyxcloud.shardstore.protocol.Frame;
 import java.util.function.Function;
 
 /**
- * How a client chooses and uses transports.
- *
- * @param mode which of them
- * @param place where a node stands, as seen from this process; called on event loops, must not
- *     block
- * @param datagramBytes UDP payload that the network's paths carry, 1,200 to 16,000; on loopback the
- *     largest is used
- * @param quicHandshakeTimeoutMs after which UDP counts as blocked and TCP is tried
- * @param quicRetryMs for so long a node that only TCP reached is not tried over QUIC again
- * @param versionMax newest protocol version to say
- * @param quicRequestsMax after so many a QUIC connection is replaced, because both ends of the
- *     library remember every stream until its connection ends
+ * Controls how a client chooses and uses transports.
+ * @param mode the transport selection policy
+ * @param place returns a node's locality relative to this process; called on event loops and must not block
+ * @param datagramBytes UDP payload size that the network supports, 1,200 to 16,000; loopback uses the maximum
+ * @param quicHandshakeTimeoutMs time after which UDP is treated as blocked and TCP is tried
+ * @param quicRetryMs time before QUIC is retried for a node that was reachable only over TCP
+ * @param versionMax newest protocol version to offer
+ * @param quicRequestsMax requests after which a QUIC connection is replaced, because the library retains state for every stream at both ends until the connection closes
  */
 public record TransportConfig(
         Transport mode,
@@ -30,16 +26,24 @@ public record TransportConfig(
     private static final int HANDSHAKE_TIMEOUT_MS = 1_000;
     private static final int RETRY_MS = 60_000;
 
-    /** Some 16 MiB of remembered streams. */
+    /**
+ * Limits retained stream state to about 16 MiB.
+ */
     private static final int QUIC_REQUESTS_MAX = 1 << 20;
 
-    /** Where a node stands, as seen from the client. */
+    /**
+ * A node's location relative to the client.
+ */
     public enum Place {
         /** In the same datacenter. */
         HERE,
-        /** In another. */
+        /**
+ * In another datacenter.
+ */
         ELSEWHERE,
-        /** Nobody has said; then the round trip decides. */
+        /**
+ * Not known; the round-trip time decides.
+ */
         UNKNOWN
     }
 
@@ -51,19 +55,23 @@ public record TransportConfig(
                             .formatted(quicHandshakeTimeoutMs, quicRetryMs));
         }
         if (versionMax < Frame.Hello.VERSION_FIRST || versionMax > Frame.Hello.VERSION_NOW) {
-            throw new IllegalArgumentException("protocol version " + versionMax);
+            throw new IllegalArgumentException("unsupported protocol version " + versionMax);
         }
         if (quicRequestsMax < 1) {
             throw new IllegalArgumentException("quicRequestsMax " + quicRequestsMax);
         }
     }
 
-    /** A mode with the default numbers, for nodes of which nobody knows where they stand. */
+    /**
+ * Returns the defaults for a mode when node locations are unknown.
+ */
     public static TransportConfig of(Transport mode) {
         return of(mode, DatagramSizes.DEFAULT_BYTES, _ -> Place.UNKNOWN);
     }
 
-    /** A mode with the default time-outs. */
+    /**
+ * Returns a configuration with the default timeouts.
+ */
     public static TransportConfig of(
             Transport mode, int datagramBytes, Function<NodeId, Place> place) {
         return new TransportConfig(

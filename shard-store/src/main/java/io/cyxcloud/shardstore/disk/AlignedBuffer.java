@@ -2,16 +2,19 @@ package io.cyxcloud.shardstore.disk;
 
 import java.nio.ByteBuffer;
 
-/** Direct memory that begins at a page, as writes around the page cache need it. */
+/**
+ * Allocates page-aligned direct memory, as required for O_DIRECT writes.
+ */
 final class AlignedBuffer {
     private AlignedBuffer() {}
 
     /**
-     * @param sizeBytes a multiple of {@link RecordCodec#ALIGNMENT_BYTES}
-     */
+ * Allocates a buffer.
+ * @param sizeBytes a multiple of {@link RecordCodec#ALIGNMENT_BYTES}
+ */
     static ByteBuffer allocate(int sizeBytes) {
         if (sizeBytes <= 0 || sizeBytes % RecordCodec.ALIGNMENT_BYTES != 0) {
-            throw new IllegalArgumentException("buffer of " + sizeBytes + " bytes");
+            throw new IllegalArgumentException("buffer size is not a positive multiple of the page size: " + sizeBytes);
         }
         return ByteBuffer.allocateDirect(sizeBytes + RecordCodec.ALIGNMENT_BYTES)
                 .alignedSlice(RecordCodec.ALIGNMENT_BYTES)

@@ -14,19 +14,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one writer of segments and index: records are written, made durable with one sync, put in the
- * index, and only then answered. The committer and the compactor take turns.
- *
- * <p>A failed sync leaves it unknown what the disk holds, and a later one may wrongly succeed: that
- * segment is cut off where it was known to be durable, nothing more is written to it, and the log
- * goes on in a new one. Only when that cannot be had either, or the index fails, the engine reads
- * only, until it is opened anew and has looked at its log. A full file system is no such failure:
- * the attempt is cut off again.
+ * The only writer of segments and the index. Records are written, made durable with one sync, indexed and then acknowledged. Calls from the committer and the compactor are serialized.
+ * 
+ * <p>After a failed sync the disk contents are unknown and a later sync may falsely succeed. The segment is therefore truncated to its last durable offset and abandoned, and writing continues in a new segment. If that also fails, or the index fails, the engine is read-only until it is reopened and recovered. A full file system is not fatal: the failed append is truncated away.
  */
 final class CommitLog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CommitLog.class);
 
-    /** What one sync makes durable, and who waits for it without writing anything. */
+    /**
+ * The records covered by one sync, plus the no-op records that only wait for it.
+ */
     private static final class Batch {
         final List<PendingRecord> written = new ArrayList<>();
         final List<PendingRecord> already = new ArrayList<>();
@@ -49,8 +46,9 @@ final class CommitLog implements AutoCloseable {
     private volatile LogPoint end;
 
     /**
-     * @param suspect told of a segment that an operation failed on
-     */
+ * Opens the log at its recovered end.
+ * @param suspect receives each segment on which an operation failed
+ */
     CommitLog(
             SegmentFiles files,
             Recovery.Result found,
@@ -69,24 +67,32 @@ final class CommitLog implements AutoCloseable {
         use.size(end.segment(), end.offset());
     }
 
-    /** Where the next record goes, as of the last commit. */
+    /**
+ * Returns the position of the next record as of the last commit.
+ */
     LogPoint end() {
         return end;
     }
 
-    /** Why nothing can be written any more, or null. */
+    /**
+ * Returns the reason that the log is read-only, or null if it is writable.
+ */
     @Nullable String fault() {
         return fault;
     }
 
-    /** Bytes that puts may still take, by the capacity and by the file system. */
+    /**
+ * Returns the bytes still available to puts under both the capacity and the file system limit.
+ */
     long roomBytes() throws IOException {
         return Math.min(
                 config.capacityBytes() - use.chargedBytes(),
                 files.freeBytes() - config.freeBytesMin());
     }
 
-    /** Makes the records durable and answers them; each is finished when this returns. */
+    /**
+ * Makes the records durable and completes them. Every record has succeeded or failed on return.
+ */
     synchronized void commit(List<PendingRecord> records) {
         try {
             long reclaimingBytes =
@@ -105,7 +111,7 @@ final class CommitLog implements AutoCloseable {
                 }
                 long bytes = batch.bytes + record.recordBytes();
                 boolean fits = writer.fits(bytes);
-                // A start verifies no more of the log's end than one sync may have left torn.
+                // Recovery verifies only one batch of the log's tail, so a sync must not cover more than that.
                 if (!fits || bytes > config.batchBytesMax()) {
                     room -= batch.bytes;
                     write(batch);
@@ -121,17 +127,16 @@ final class CommitLog implements AutoCloseable {
             }
             write(batch);
         } catch (IOException e) {
-            failRest(records, broken("log cannot go on: " + e.getMessage(), e));
+            failRest(records, broken("log write failed: " + e.getMessage(), e));
         } catch (RuntimeException e) {
             failRest(records, broken("index or log failed: " + e.getMessage(), e));
         }
     }
 
     /**
-     * Decides that a segment's file may be removed, once {@link ShardIndex#flush} was called after.
-     *
-     * @return false when something in it still counts
-     */
+ * Marks a segment as obsolete. Its file may be deleted after the next {@link ShardIndex#flush}.
+ * @return false if the segment still has live records
+ */
     synchronized boolean forget(long segment, Set<ShardId> shards, Set<ShardId> deleted) {
         IndexFold fold = new IndexFold(index, use);
         if (fault != null || !fold.forget(segment, shards, deleted, index.published())) {
@@ -142,8 +147,8 @@ final class CommitLog implements AutoCloseable {
     }
 
     /**
-     * Closes the open segment, so that it can be compacted. Does nothing if that is not possible.
-     */
+ * Seals the open segment so that it can be compacted. Does nothing if that is not possible.
+ */
     synchronized void seal(long segment) {
         if (fault != null || writer.end().segment() != segment) {
             return;
@@ -156,7 +161,9 @@ final class CommitLog implements AutoCloseable {
         }
     }
 
-    /** The file of a forgotten segment is gone. */
+    /**
+ * Records that the file of an obsolete segment has been deleted.
+ */
     synchronized void removed(long segment) {
         IndexChanges changes = new IndexChanges();
         changes.forgotten.put(segment, false);
@@ -172,9 +179,9 @@ final class CommitLog implements AutoCloseable {
             writer.roll();
         } catch (IOException e) {
             if (DiskTrouble.isFull(e)) {
-                throw new ShardException(ShardFailure.DISK_FULL, "no room for a new segment", e);
+                throw new ShardException(ShardFailure.DISK_FULL, "no space for a new segment", e);
             }
-            LOG.warn("segment {} was not closed", writer.end().segment(), e);
+            LOG.warn("failed to close segment {}", writer.end().segment(), e);
             writer.abandon();
         }
         begun();
@@ -183,7 +190,7 @@ final class CommitLog implements AutoCloseable {
     private void begun() {
         end = writer.end();
         use.size(end.segment(), 0);
-        // A start reads the log from what the index has durably: at most a segment or two.
+        // Recovery replays from the last index flush, so flushing here limits it to one or two segments.
         index.startFlush();
     }
 
@@ -224,7 +231,9 @@ final class CommitLog implements AutoCloseable {
         }
     }
 
-    /** Whether the record needs writing; otherwise it is answered here or with the batch. */
+    /**
+ * Returns whether the record must be written. If not, it fails here or completes with the batch.
+ */
     private boolean admitted(PendingRecord record, Batch batch, long room) {
         if (fault != null) {
             record.fail(new ShardException(ShardFailure.UNAVAILABLE, "read only: " + fault));
@@ -273,7 +282,9 @@ final class CommitLog implements AutoCloseable {
         }
     }
 
-    /** Makes the log fit for the next batch. */
+    /**
+ * Restores the log to a writable state after a failed append and returns the error for the batch.
+ */
     private ShardException failed(IOException cause) throws IOException {
         String message = "write failed: " + cause.getMessage();
         if (DiskTrouble.isFull(cause)) {
@@ -281,10 +292,10 @@ final class CommitLog implements AutoCloseable {
                 writer.rewind(writer.end());
                 return full(0);
             } catch (IOException e) {
-                LOG.warn("segment {} is not written any more", writer.end().segment(), e);
+                LOG.warn("abandoning segment {} after a failed truncate", writer.end().segment(), e);
             }
         }
-        LOG.error("segment {} is not written any more", writer.end().segment(), cause);
+        LOG.error("abandoning segment {} after a failed write", writer.end().segment(), cause);
         suspect.accept(writer.end().segment());
         writer.abandon();
         begun();
@@ -300,7 +311,7 @@ final class CommitLog implements AutoCloseable {
         }
         if (fault == null) {
             fault = reason;
-            LOG.error("engine reads only from now on: {}", reason, cause);
+            LOG.error("engine is now read-only: {}", reason, cause);
         }
         return new ShardException(ShardFailure.UNAVAILABLE, "read only: " + reason, cause);
     }
@@ -315,7 +326,7 @@ final class CommitLog implements AutoCloseable {
 
     private static ShardException full(long room) {
         return new ShardException(
-                ShardFailure.DISK_FULL, "no room: " + Math.max(0, room) + " bytes left");
+                ShardFailure.DISK_FULL, "not enough space: " + Math.max(0, room) + " bytes left");
     }
 
     @Override

@@ -11,19 +11,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Group commit: one thread hands what waits in the queue to the log. The queue fills while the disk
- * syncs, so that batches grow with the load and a lone record does not wait.
+ * Implements group commit: one thread passes queued records to the log in batches. The queue fills during each sync, so batches grow with load and a single record is never delayed.
  */
 final class Committer {
     private static final Logger LOG = LoggerFactory.getLogger(Committer.class);
 
     private final CommitLog log;
     private final long batchBytesMax;
-    // empty: stop
+    // An empty element is the stop signal.
     private final BlockingQueue<Optional<PendingRecord>> queue;
     private final Thread thread;
     private final AtomicBoolean stopping = new AtomicBoolean();
-    // What did not fit in the batch before; only the committer's thread touches it.
+    // The record that did not fit in the previous batch. Confined to the committer thread.
     private @Nullable PendingRecord carried;
 
     Committer(String name, CommitLog log, EngineConfig config) {
@@ -37,12 +36,16 @@ final class Committer {
         thread.start();
     }
 
-    /** Hands a record over. The engine keeps to {@code queueCountMax}, so there is room. */
+    /**
+ * Queues a record. The engine enforces {@code queueCountMax}, so the queue cannot overflow.
+ */
     void enqueue(PendingRecord record) {
         queue.add(Optional.of(record));
     }
 
-    /** Commits what is queued, then stops. Nothing may be enqueued any more. */
+    /**
+ * Commits the queued records and stops. Callers must not enqueue afterwards.
+ */
     void close() throws InterruptedException {
         if (stopping.compareAndSet(false, true)) {
             queue.put(Optional.empty());
@@ -66,14 +69,16 @@ final class Committer {
         return held != null ? held : queue.take().orElse(null);
     }
 
-    /** What is in the queue, up to the batch's limit. */
+    /**
+ * Takes queued records up to the batch size limit.
+ */
     private List<PendingRecord> gather(PendingRecord first) {
         List<PendingRecord> batch = new ArrayList<>();
         batch.add(first);
         long bytes = first.recordBytes();
         while (true) {
             Optional<PendingRecord> more = queue.peek();
-            // The stop mark stays in the queue for the main loop.
+            // Leave the stop signal in the queue for the main loop.
             if (more == null || more.isEmpty()) {
                 return batch;
             }

@@ -19,21 +19,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the space of deleted shards back: what still counts in a closed segment is written again at
- * the end of the log, then the segment is removed.
- *
+ * Reclaims the space of deleted shards by copying the live records of a sealed segment to the end
+ * of the log and then deleting the segment.
+ * 
  * <pre>
- *   copy what counts -> sync -> index: new places        (each batch by the CommitLog)
- *   index: the segment is forgotten -> index durable -> file removed -> forgotten no more
+ *   copy live records -> sync -> index the new positions      (per batch, by the CommitLog)
+ *   mark segment obsolete -> flush index -> delete file -> clear the mark
  * </pre>
- *
+ * 
  * <p>On a nearly full file system the copies would not fit. The compactor then punches holes over
  * the segment's dead shards first, and over each batch once its copy is durable, so that it needs
  * free space for one batch only. Tombstones are never punched.
- *
- * <p>A crash between any two steps loses nothing: copies are records like any other, later ones
- * win, and a forgotten segment is removed at the next start. A segment with a record that counts
- * and cannot be read is left alone: what is sound in it may still be of use. Used by one thread.
+ * 
+ * <p>A crash between any two steps loses nothing: copies are ordinary records, later records win,
+ * and obsolete segments are deleted at the next start. A segment with an unreadable live record is
+ * kept, because its intact parts may still be useful. Not thread-safe.
  */
 final class Compactor {
     private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
@@ -42,7 +42,9 @@ final class Compactor {
     /** Less garbage than this is not worth closing the open segment. */
     private static final long SEAL_GARBAGE_BYTES_MIN = 32 << 10;
 
-    /** Nodes may share a file system: this many may compact a segment like ours at once. */
+    /**
+ * Assumed maximum number of nodes that share the file system and compact at the same time.
+ */
     private static final int SHARING_NODES_MAX = 16;
 
     /** A segment that is skipped until its garbage changes or {@code freeBytes} are free. */
@@ -55,7 +57,7 @@ final class Compactor {
     private final int garbagePercentMin;
     private final EngineListener listener;
     private final Map<Long, Held> held = new HashMap<>();
-    // Forgotten by the index, but its file still exists because the index could not be flushed.
+    // A segment that is marked obsolete but whose file still exists because the index flush failed.
     private OptionalLong unremoved = OptionalLong.empty();
 
     Compactor(
@@ -73,11 +75,9 @@ final class Compactor {
     }
 
     /**
-     * Compacts the closed segment with the largest share of garbage, if any has enough. Otherwise
-     * closes the open segment if that has enough, for a later step.
-     *
-     * @return whether a segment was removed
-     */
+ * Compacts the sealed segment with the highest garbage ratio, if one reaches the threshold. Otherwise seals the open segment for a later step if it reaches the threshold.
+ * @return whether a segment was deleted
+ */
     boolean step(SpacePressure pressure, Pace pace) throws IOException {
         if (unremoved.isPresent()) {
             remove(unremoved.getAsLong());
@@ -163,7 +163,7 @@ final class Compactor {
             return false;
         }
         remove(segment);
-        LOG.info("segment {}: {} of {} bytes moved, removed", segment, moved, sizeBytes);
+        LOG.info("compacted segment {}: moved {} of {} bytes", segment, moved, sizeBytes);
         return true;
     }
 
@@ -224,7 +224,9 @@ final class Compactor {
 
     private record Found(RecordHeader header, LogPoint at) {}
 
-    /** What a segment holds, and what of it has to be written again. */
+    /**
+ * The contents of a segment, and the live records that must be copied.
+ */
     private final class Moves {
         final Set<ShardId> shards = new HashSet<>();
         final Set<ShardId> deleted = new HashSet<>();

@@ -2,5 +2,7 @@ package io.cyxcloud.shardstore.disk;
 
 import io.cyxcloud.events.value.ShardId;
 
-/** A shard that is durably gone. */
+/**
+ * A durable shard deletion.
+ */
 public record DeletedShard(ShardId shard, long atMs, LogPoint end) implements DurableChange {}

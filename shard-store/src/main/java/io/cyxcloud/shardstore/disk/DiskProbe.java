@@ -11,15 +11,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the disk for a page now and then, so that one that dies is noticed when nobody reads or
- * writes. One unreadable segment is that segment's trouble; a disk that gives nothing of any is not
- * sound and, a few times in a row, lost, for good: what its shards are worth is decided elsewhere
- * by then. Used by one thread; {@link #silence} by any.
+ * Periodically reads one page so that a failing disk is detected even when idle. A single unreadable segment is only reported as suspect. If no segment is readable the disk is unhealthy, and after several consecutive failures it is permanently declared lost, because by then its shards have been reported missing. Used by one thread, except for {@link #silence}.
  */
 final class DiskProbe {
     private static final Logger LOG = LoggerFactory.getLogger(DiskProbe.class);
 
-    /** Times in a row that nothing answers; more than a cable that was moved. */
+    /**
+ * Consecutive failed probes before the disk is lost; enough to ride out a briefly loose cable.
+ */
     static final int FAILURE_COUNT_MAX = 6;
 
     private static final int SEGMENT_COUNT_MAX = 16;
@@ -34,9 +33,10 @@ final class DiskProbe {
     private volatile @Nullable String silence;
 
     /**
-     * @param suspect told of a segment that does not answer while others do
-     * @param lost told once, with why
-     */
+ * Creates a probe.
+ * @param suspect receives each segment that fails with a media error
+ * @param lost called once with the reason when the disk is declared lost
+ */
     DiskProbe(
             String name,
             SegmentFiles files,
@@ -50,7 +50,9 @@ final class DiskProbe {
         this.lost = lost;
     }
 
-    /** Looks once, at one segment, and at others only when that does not answer. */
+    /**
+ * Probes one segment, and others only if that one is unreadable.
+ */
     void step() {
         if (failureCount >= FAILURE_COUNT_MAX) {
             return;
@@ -77,14 +79,16 @@ final class DiskProbe {
             }
         }
         failureCount++;
-        silence = "disk does not answer: " + failure;
-        LOG.error("disk {} does not answer, {}", name, failure);
+        silence = "disk is not responding: " + failure;
+        LOG.error("disk {} is not responding: {}", name, failure);
         if (failureCount == FAILURE_COUNT_MAX) {
             lost.accept("disk lost: " + failure);
         }
     }
 
-    /** What it did not answer last, or null. */
+    /**
+ * Returns the error of the last probe, or null if it succeeded.
+ */
     @Nullable String silence() {
         return silence;
     }
@@ -105,7 +109,7 @@ final class DiskProbe {
             files.probe(segment);
             return null;
         } catch (NoSuchFileException e) {
-            // compaction may have removed it meanwhile
+            // Compaction may have deleted the segment concurrently.
             return use.exists(segment) ? e : null;
         } catch (IOException e) {
             return DiskTrouble.isOurs(e) ? null : e;

@@ -18,7 +18,7 @@ final class DiskSegmentFile implements SegmentFile {
 
     @Override
     public void reserve(long fromBytes, long lengthBytes) {
-        // Refused once (another file system, or full): refused always.
+        // Stop preallocating after the first failure (unsupported or full file system).
         reserving = reserving && NativeFiles.reserve(path, fromBytes, lengthBytes);
     }
 

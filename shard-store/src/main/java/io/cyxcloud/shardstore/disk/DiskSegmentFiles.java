@@ -25,10 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Segments as files of one folder, {@code segment-0000000000.seg} and up. Written around the page
- * cache (O_DIRECT) where the file system takes that, because writing into new pages costs more
- * processor time than everything else a node does with a shard; read through it. One channel for
- * reading stays open for each segment that was read: at 256 MiB a segment, 4 of them a GiB.
+ * Stores segments as files in one directory, starting with {@code segment-0000000000.seg}. Writes use O_DIRECT where supported, because filling new page cache pages costs more CPU than all other work on a shard. Reads use the page cache. One read channel stays open for each segment that has been read, which is 4 per GiB with 256 MiB segments.
  */
 final class DiskSegmentFiles implements SegmentFiles {
     private static final Logger LOG = LoggerFactory.getLogger(DiskSegmentFiles.class);
@@ -36,9 +33,8 @@ final class DiskSegmentFiles implements SegmentFiles {
     private static final String PROBE = "direct-probe";
 
     /**
-     * {@code com.sun.nio.file.ExtendedOpenOption.DIRECT}, part of the module jdk.unsupported; by
-     * name, because the compiler warns of it in a way that cannot be turned off in one place.
-     */
+ * {@code com.sun.nio.file.ExtendedOpenOption.DIRECT} from jdk.unsupported. Loaded by name because the compiler's warning about it cannot be suppressed locally.
+ */
     private static final Optional<OpenOption> DIRECT = directOption();
 
     /** Enough to flush both memtables of the index. */
@@ -60,8 +56,9 @@ final class DiskSegmentFiles implements SegmentFiles {
     }
 
     /**
-     * @param direct whether to write around the page cache where that is possible
-     */
+ * Opens the segment directory, creating it if needed.
+ * @param direct whether to use O_DIRECT for writes where supported
+ */
     DiskSegmentFiles(Path folder, boolean direct) throws IOException {
         DurableFiles.createDirectories(folder);
         this.folder = folder;
@@ -75,7 +72,9 @@ final class DiskSegmentFiles implements SegmentFiles {
         this.direct = direct && DIRECT.isPresent() && takesDirectWrites(folder);
     }
 
-    /** Whether writes go around the page cache. */
+    /**
+ * Returns whether writes bypass the page cache.
+ */
     boolean isDirect() {
         return direct;
     }
@@ -92,7 +91,9 @@ final class DiskSegmentFiles implements SegmentFiles {
         }
     }
 
-    /** Some file systems refuse the flag when a file is opened, others the write: try both. */
+    /**
+ * Tests both open and write, because some file systems reject O_DIRECT only on write.
+ */
     private static boolean takesDirectWrites(Path folder) throws IOException {
         Path probe = folder.resolve(PROBE);
         try (FileChannel channel =
@@ -104,7 +105,7 @@ final class DiskSegmentFiles implements SegmentFiles {
             ByteBuffer page = AlignedBuffer.allocate(RecordCodec.ALIGNMENT_BYTES);
             return channel.write(page, 0) == RecordCodec.ALIGNMENT_BYTES;
         } catch (IOException | UnsupportedOperationException e) {
-            LOG.info("{} is written through the page cache: {}", folder, e.toString());
+            LOG.info("{} does not support O_DIRECT, writing through the page cache: {}", folder, e.toString());
             return false;
         } finally {
             Files.deleteIfExists(probe);
@@ -154,7 +155,7 @@ final class DiskSegmentFiles implements SegmentFiles {
                 reserve.allocate(reserveBytes);
             }
         } catch (IOException e) {
-            LOG.debug("could not read the free space of {}", folder, e); // health() reports it
+            LOG.debug("could not read the free space of {}", folder, e); // health() reports this failure.
         }
     }
 
@@ -189,7 +190,7 @@ final class DiskSegmentFiles implements SegmentFiles {
         }
         FileChannel reader = readers.remove(segment);
         if (reader != null) {
-            // Whoever reads right now fails, and looks the shard up again.
+            // Concurrent readers fail and then look up the shard again.
             reader.close();
         }
     }
@@ -207,7 +208,7 @@ final class DiskSegmentFiles implements SegmentFiles {
                 position += count;
             }
         } catch (ClosedChannelException e) {
-            // An interrupt of a reading thread closes the channel: the next read opens it again.
+            // Interrupting a reader closes the channel. The next read reopens it.
             readers.remove(at.segment(), channel);
             throw e;
         }
@@ -217,7 +218,7 @@ final class DiskSegmentFiles implements SegmentFiles {
     public void probe(long segment) throws IOException {
         Set<OpenOption> options = new HashSet<>(Set.of(StandardOpenOption.READ));
         if (direct) {
-            options.add(DIRECT.orElseThrow()); // the page cache outlives its disk
+            options.add(DIRECT.orElseThrow()); // The page cache would hide a dead disk.
         }
         try (FileChannel channel = FileChannel.open(path(segment), options)) {
             var _ = channel.read(AlignedBuffer.allocate(RecordCodec.ALIGNMENT_BYTES), 0);

@@ -2,23 +2,31 @@ package io.cyxcloud.shardstore.disk;
 
 import java.io.IOException;
 
-/** Tells apart what Java reports as an IOException with the system's text. Pure. */
+/**
+ * Classifies I/O exceptions by their operating system error message. Pure.
+ */
 final class DiskTrouble {
     private DiskTrouble() {}
 
-    /** EIO: the disk could not read or write these bytes. */
+    /**
+ * Returns true for EIO: the disk could not read or write the bytes.
+ */
     static boolean isMedia(IOException failure) {
         return String.valueOf(failure.getMessage()).contains("Input/output error");
     }
 
-    /** EMFILE, ENFILE or ENOMEM: says nothing of the disk. */
+    /**
+ * Returns true for EMFILE, ENFILE or ENOMEM, which do not indicate a disk problem.
+ */
     static boolean isOurs(IOException failure) {
         String message = String.valueOf(failure.getMessage());
         return message.contains("Too many open files")
                 || message.contains("Cannot allocate memory");
     }
 
-    /** ENOSPC or EDQUOT. */
+    /**
+ * Returns true for ENOSPC or EDQUOT.
+ */
     static boolean isFull(Exception failure) {
         String message = String.valueOf(failure.getMessage());
         return message.contains("No space left") || message.contains("quota exceeded");

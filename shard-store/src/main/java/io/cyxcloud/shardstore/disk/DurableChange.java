@@ -2,14 +2,20 @@ package io.cyxcloud.shardstore.disk;
 
 import io.cyxcloud.events.value.ShardId;
 
-/** Something that became durable: what the event log is told of. */
+/**
+ * A durable shard write or deletion, to be published to the event log.
+ */
 public sealed interface DurableChange permits StoredShard, DeletedShard {
     ShardId shard();
 
-    /** When the node took it in, Unix ms. */
+    /**
+ * Returns the time at which the node accepted the operation, in Unix ms.
+ */
     long atMs();
 
-    /** Where the log goes on after its record. */
+    /**
+ * Returns the log position just after this change's record.
+ */
     LogPoint end();
 
     static DurableChange of(RecordHeader header, LogPoint at) {

@@ -4,19 +4,17 @@ import io.cyxcloud.shardstore.protocol.ShardLimits;
 import java.time.Duration;
 
 /**
- * The bounds of an engine.
- *
- * @param capacityBytes segment bytes beyond which puts get DISK_FULL
- * @param freeBytesMin free bytes on the file system below which puts get DISK_FULL
- * @param shardSizeBytesMax larger shards are REFUSED
- * @param segmentSizeBytesMax a segment file is closed before it grows past this
- * @param queueBytesMax record bytes taken in and not yet durable; beyond it puts get BUSY
- * @param queueCountMax records taken in and not yet durable; beyond it puts get BUSY
- * @param batchBytesMax record bytes made durable by one fdatasync; also how much of the log's end
- *     is checked byte for byte after a crash
- * @param hashThreads threads that check hashes of incoming shards
- * @param directWrites whether to write around the page cache where the file system takes that
- * @param upkeep what is done in the background
+ * The limits of a shard engine.
+ * @param capacityBytes total segment size above which puts get DISK_FULL
+ * @param freeBytesMin free file system space below which puts get DISK_FULL
+ * @param shardSizeBytesMax larger shards get REFUSED
+ * @param segmentSizeBytesMax a segment is sealed before it exceeds this size
+ * @param queueBytesMax maximum bytes accepted but not yet durable; further puts get BUSY
+ * @param queueCountMax maximum records accepted but not yet durable; further puts get BUSY
+ * @param batchBytesMax maximum bytes per fdatasync; also the length of the log tail that is fully verified after a crash
+ * @param hashThreads number of threads that verify the hashes of incoming shards
+ * @param directWrites whether to use O_DIRECT where the file system supports it
+ * @param upkeep background maintenance settings
  */
 public record EngineConfig(
         long capacityBytes,
@@ -29,7 +27,9 @@ public record EngineConfig(
         int hashThreads,
         boolean directWrites,
         UpkeepConfig upkeep) {
-    /** Where the record's offset, counted in pages, still fits 31 bits. */
+    /**
+ * A record's offset in pages must fit in 31 bits.
+ */
     private static final long SEGMENT_SIZE_BYTES_MAX =
             (long) Integer.MAX_VALUE * RecordCodec.ALIGNMENT_BYTES;
 
@@ -47,7 +47,7 @@ public record EngineConfig(
                 shardSizeBytesMax,
                 "1.." + ShardLimits.SHARD_SIZE_BYTES_MAX);
         long recordBytesMax = RecordCodec.recordBytes(shardSizeBytesMax);
-        String oneRecord = ">= " + recordBytesMax + ", one largest record";
+        String oneRecord = ">= " + recordBytesMax + ", the largest record size";
         require(
                 segmentSizeBytesMax >= recordBytesMax,
                 "segmentSizeBytesMax",
@@ -64,17 +64,23 @@ public record EngineConfig(
         require(hashThreads > 0, "hashThreads", hashThreads, "> 0");
     }
 
-    /** 256 MiB segments, 40 MiB and 1,024 records in flight: an RS(10,4) shard is 410 KiB. */
+    /**
+ * Returns the defaults: 256 MiB segments, and 40 MiB or 1,024 records in flight. An RS(10,4) shard is 410 KiB.
+ */
     public static EngineConfig ofCapacity(long capacityBytes) {
         return of(capacityBytes, UpkeepConfig.standard());
     }
 
-    /** The same, with all shards verified once in {@code scrubPeriod}. */
+    /**
+ * Returns the defaults, with every shard scrubbed once per {@code scrubPeriod}.
+ */
     public static EngineConfig ofCapacity(long capacityBytes, Duration scrubPeriod) {
         return of(capacityBytes, UpkeepConfig.ofScrubPeriod(scrubPeriod));
     }
 
-    /** The same, with this done in the background. */
+    /**
+ * Returns the defaults with the given maintenance settings.
+ */
     public static EngineConfig of(long capacityBytes, UpkeepConfig upkeep) {
         return new EngineConfig(
                 capacityBytes,
@@ -89,17 +95,17 @@ public record EngineConfig(
                 upkeep);
     }
 
-    /** The same with at most this capacity. */
     public EngineConfig upTo(long capacityBytesMax) {
         return with(Math.min(capacityBytes, capacityBytesMax), freeBytesMin);
     }
 
-    /** The same with another {@code freeBytesMin}. */
     public EngineConfig keepingFree(long bytes) {
         return with(capacityBytes, bytes);
     }
 
-    /** Bytes until the disk counts as full, given the bytes until puts are rejected. */
+    /**
+ * Returns the bytes until the disk counts as full, given the bytes until puts are rejected.
+ */
     long availableBytes(long roomBytes) {
         long margin = Math.min(capacityBytes / FULL_MARGIN_DIVISOR, FULL_MARGIN_BYTES_MAX);
         return Math.max(0, roomBytes - margin);

@@ -1,16 +1,24 @@
 package io.cyxcloud.shardstore.disk;
 
-/** Whether a disk can do all its work. */
+/**
+ * The health of one disk.
+ */
 public sealed interface EngineHealth {
     /** Prefix of the reason of a disk that is {@link Degraded} because it is full. */
     String FULL = "disk full: ";
 
-    /** Reads, writes, and gives space back. */
+    /**
+ * Reads, writes and compaction all work.
+ */
     record Healthy() implements EngineHealth {}
 
-    /** Reads and deletions go on; something else does not, for {@code reason}. */
+    /**
+ * Reads and deletions work, but another function does not, as {@code reason} explains.
+ */
     record Degraded(String reason) implements EngineHealth {}
 
-    /** Nothing can be written; reads are tried. */
+    /**
+ * Writes are impossible. Reads are still attempted.
+ */
     record Failed(String reason) implements EngineHealth {}
 }

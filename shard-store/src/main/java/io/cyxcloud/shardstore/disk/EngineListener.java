@@ -2,21 +2,28 @@ package io.cyxcloud.shardstore.disk;
 
 import io.cyxcloud.events.value.ShardId;
 
-/** Told what happens to shards. Must neither block nor throw. */
+/**
+ * Receives shard events from an engine. Implementations must not block or throw.
+ */
 public interface EngineListener {
     /**
-     * A shard was written or deleted; in the order of the log, by one thread at a time, before the
-     * put or the deletion is answered.
-     */
+ * Called after a shard write or deletion is durable and before it is acknowledged. Calls are serialized in log order.
+ */
     void durable(DurableChange change);
 
-    /** The engine itself came upon a shard that it can no longer read as it was written. */
+    /**
+ * Called when the engine's background work finds a corrupt shard.
+ */
     void corrupt(ShardId shard, String detail);
 
-    /** Nothing on the disk can be read any more; told once. Its index may still be. */
+    /**
+ * Called once when the disk has become unreadable. Its index may still be readable.
+ */
     default void lost(String reason) {}
 
-    /** Of an engine whose shards nobody follows. */
+    /**
+ * Returns a listener that ignores all events.
+ */
     static EngineListener none() {
         return new EngineListener() {
             @Override

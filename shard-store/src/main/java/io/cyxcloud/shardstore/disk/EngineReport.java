@@ -1,16 +1,15 @@
 package io.cyxcloud.shardstore.disk;
 
 /**
- * Figures of one engine, or the sum of several.
- *
- * @param capacityBytes it may use
- * @param usedBytes of all segments, garbage included
- * @param liveBytes of records that count
- * @param availableBytes that puts may take before the disk is full, by capacity and file system
- * @param readP99Us 99th percentile of reads since the last report, microseconds; 0 without any
- * @param writeP99Us the same of puts, from being handed in to being durable
- * @param scrubPermille of the log verified in this round, 0 to 1,000
- * @param corruptCount records found corrupt by scrubbing since the start
+ * Statistics of one engine, or the aggregate of several.
+ * @param capacityBytes configured capacity
+ * @param usedBytes size of all segments, including garbage
+ * @param liveBytes size of live records
+ * @param availableBytes bytes available to puts, limited by capacity and file system space
+ * @param readP99Us p99 read latency since the last report in microseconds, or 0 without reads
+ * @param writeP99Us p99 put latency from submission to durability, over the same window
+ * @param scrubPermille progress of the current scrub pass, 0 to 1,000
+ * @param corruptCount corrupt records found by the scrubber since startup
  */
 public record EngineReport(
         long capacityBytes,
@@ -21,7 +20,9 @@ public record EngineReport(
         long writeP99Us,
         int scrubPermille,
         long corruptCount) {
-    /** Sums; the slower latencies, the lesser progress. */
+    /**
+ * Adds sizes and counts, and takes the higher latencies and the lower scrub progress.
+ */
     public EngineReport plus(EngineReport other) {
         return new EngineReport(
                 capacityBytes + other.capacityBytes,

@@ -7,7 +7,9 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Holds a folder for one engine, across processes and within one. The kernel drops it on death. */
+/**
+ * Locks a directory for one engine, across processes and within this one. The kernel releases the lock when the process dies.
+ */
 final class FolderLock implements AutoCloseable {
     private static final String FILE_NAME = "lock";
 
@@ -17,7 +19,9 @@ final class FolderLock implements AutoCloseable {
         this.channel = channel;
     }
 
-    /** Makes the folder when needed; throws {@link StorageFolderException} when it is taken. */
+    /**
+ * Creates the directory if needed and locks it. Throws {@link StorageFolderException} if it is already locked.
+ */
     static FolderLock take(Path folder) {
         try {
             DurableFiles.createDirectories(folder);
@@ -29,12 +33,12 @@ final class FolderLock implements AutoCloseable {
             if (!locked(channel)) {
                 channel.close();
                 throw StorageFolderException.refusal(
-                        "folder " + folder + " is in use by another storage node");
+                        "directory " + folder + " is in use by another storage node");
             }
             return new FolderLock(channel);
         } catch (IOException e) {
             throw new StorageFolderException(
-                    "folder " + folder + " cannot be written: " + e.getMessage(), e);
+                    "directory " + folder + " cannot be written: " + e.getMessage(), e);
         }
     }
 
@@ -42,7 +46,7 @@ final class FolderLock implements AutoCloseable {
         try {
             return channel.tryLock() != null;
         } catch (OverlappingFileLockException e) {
-            return false; // held by this process
+            return false; // This process already holds the lock.
         }
     }
 
@@ -51,7 +55,7 @@ final class FolderLock implements AutoCloseable {
         try {
             channel.close();
         } catch (IOException e) {
-            throw new StorageFolderException("lock not released: " + e.getMessage(), e);
+            throw new StorageFolderException("failed to release the directory lock: " + e.getMessage(), e);
         }
     }
 }

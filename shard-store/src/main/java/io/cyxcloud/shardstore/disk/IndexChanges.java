@@ -8,23 +8,35 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What one write changes in the index, all or nothing. Filled by one thread, then applied. */
+/**
+ * One atomic batch of index updates. Built by a single thread and then applied.
+ */
 final class IndexChanges {
-    /** Empty values delete. */
+    /**
+ * An empty value deletes the entry.
+ */
     final Map<ShardId, Optional<IndexEntry>> shards = new HashMap<>();
 
-    /** Empty values delete. */
+    /**
+ * An empty value deletes the entry.
+ */
     final Map<ShardId, Optional<LogPoint>> tombstones = new HashMap<>();
 
     final Set<ShardIndex.Dead> died = new HashSet<>();
     final Set<ShardIndex.Dead> gone = new HashSet<>();
 
-    /** New values for some segments; empty: the segment has no row any more. */
+    /**
+ * New live byte counts by segment. An empty value deletes the segment's row.
+ */
     final Map<Long, Optional<Long>> liveBytes = new HashMap<>();
 
-    /** True: its file may be removed; false: it was. */
+    /**
+ * True marks a segment's file as deletable. False clears the mark after the file is deleted.
+ */
     final Map<Long, Boolean> forgotten = new HashMap<>();
 
-    /** From where a later start has to read the log; null leaves it. */
+    /**
+ * The position from which recovery must replay the log, or null to leave it unchanged.
+ */
     @Nullable LogPoint checkpoint;
 }

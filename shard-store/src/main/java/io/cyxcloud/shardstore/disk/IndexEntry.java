@@ -4,10 +4,9 @@ import io.cyxcloud.events.value.Bytes;
 import java.nio.ByteBuffer;
 
 /**
- * Where a shard lies and what it should be.
- *
- * @param at where its record begins
- * @param sizeBytes payload bytes
+ * The position, size and hash of a stored shard.
+ * @param at the start of the shard's record
+ * @param sizeBytes payload size
  */
 record IndexEntry(LogPoint at, int sizeBytes, Bytes blake3) {
     private static final int BYTES = 2 * Long.BYTES + Integer.BYTES;
@@ -27,7 +26,9 @@ record IndexEntry(LogPoint at, int sizeBytes, Bytes blake3) {
         return new IndexEntry(at, in.getInt(), Bytes.copyOf(in));
     }
 
-    /** Bytes of the whole record in its segment. */
+    /**
+ * Returns the size of the entire record in its segment.
+ */
     long recordBytes() {
         return RecordCodec.recordBytes(sizeBytes);
     }

@@ -8,13 +8,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Folds records, in the order of the log, into changes of the index: which record of a shard
- * counts, which are dead but still on disk, and how much of each segment counts. The same whether a
- * record was just written or is read again at a start. One thread uses it, for one {@link
- * ShardIndex#apply}.
- *
- * <p>A deletion counts for as long as an older record of its shard lies in some segment: were it
- * dropped before, an index rebuilt from the segments would bring the shard back.
+ * Folds records in log order into index updates: each shard's live record, the dead records still on disk, and the live bytes per segment. Used for both new writes and recovery. Not thread-safe; each instance produces one {@link ShardIndex#apply}.
+ * 
+ * <p>A tombstone stays live while any segment holds an older record of its shard. Otherwise rebuilding the index from the segments would resurrect the shard.
  */
 final class IndexFold {
     private static final long TOMBSTONE_BYTES = RecordCodec.recordBytes(0);
@@ -30,7 +26,9 @@ final class IndexFold {
         this.use = use;
     }
 
-    /** Records folded so far. */
+    /**
+ * Returns the number of records folded so far.
+ */
     int count() {
         return count;
     }
@@ -45,7 +43,9 @@ final class IndexFold {
         return staged != null ? staged : index.tombstone(shard);
     }
 
-    /** Whether a record of the shard that does not count lies in a segment that is there. */
+    /**
+ * Returns whether an existing segment holds a dead record of the shard.
+ */
     boolean hasDead(ShardId shard) {
         Set<Long> segments = new HashSet<>(index.deadIn(shard));
         segments.addAll(buried.getOrDefault(shard, Set.of()));
@@ -70,7 +70,7 @@ final class IndexFold {
             return;
         }
         before.ifPresent(entry -> bury(shard, entry));
-        // A later record takes the place of the deletion, too.
+        // A later record also supersedes a tombstone.
         tombstone(shard).ifPresent(deleted -> drop(shard, deleted));
         changes.shards.put(shard, Optional.of(IndexEntry.of(header, at)));
         grow(at.segment(), header.recordBytes());
@@ -102,14 +102,12 @@ final class IndexFold {
     }
 
     /**
-     * The segment is about to be removed: deletions of its shards that no other record needs no
-     * longer count.
-     *
-     * @param shards of all its records
-     * @param deleted shards that its tombstones deleted
-     * @param published deletions from here on count in any case, until they are published
-     * @return false when something in the segment still counts; the fold must then be dropped
-     */
+ * Marks a segment as obsolete and drops the tombstones that are no longer needed without it.
+ * @param shards the shards that have records in the segment
+ * @param deleted the shards that have tombstones in the segment
+ * @param published tombstones at or after this position are unpublished and always kept
+ * @return false if the segment still has live records; the caller must then discard this fold
+ */
     boolean forget(long segment, Set<ShardId> shards, Set<ShardId> deleted, LogPoint published) {
         changes.forgotten.put(segment, true);
         for (ShardId shard : shards) {
@@ -130,18 +128,24 @@ final class IndexFold {
         return empty;
     }
 
-    /** Whether a deletion has to be kept once {@code segment} is removed. */
+    /**
+ * Returns whether a tombstone is still needed after {@code segment} is deleted.
+ */
     boolean countsWithout(long segment, ShardId shard, LogPoint tombstone, LogPoint published) {
         changes.forgotten.put(segment, true);
         return counts(shard, tombstone, published);
     }
 
-    /** Whether a deletion has to be kept. */
+    /**
+ * Returns whether a tombstone is unpublished or still shadows a dead record.
+ */
     boolean counts(ShardId shard, LogPoint tombstone, LogPoint published) {
         return tombstone.compareTo(published) >= 0 || hasDead(shard);
     }
 
-    /** Hands the changes to the index. The fold is used up. */
+    /**
+ * Applies the changes to the index. The fold must not be reused.
+ */
     void apply(LogPoint checkpoint) {
         changes.checkpoint = checkpoint;
         index.apply(changes);
@@ -159,7 +163,7 @@ final class IndexFold {
     }
 
     private void grow(long segment, long bytes) {
-        // When its file is lost there is nothing to reclaim.
+        // A segment whose file is lost has no space to reclaim.
         if (use.exists(segment)) {
             changes.liveBytes.put(segment, Optional.of(live(segment) + bytes));
         }

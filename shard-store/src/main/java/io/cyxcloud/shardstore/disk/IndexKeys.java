@@ -8,16 +8,16 @@ import java.util.Arrays;
 import java.util.UUID;
 
 /**
- * Keys and small values of the index. Pure. The first byte says what a key is of:
- *
+ * Encodes the keys and small values of the index. Pure. The first byte is the key type:
+ * 
  * <pre>
- *   s SHARD           place, size, hash of a shard
- *   t SHARD           place of the record that deleted a shard
- *   d SHARD SEGMENT   a record of the shard that does not count lies in the segment
- *   l SEGMENT         bytes of the segment's records that count
- *   f SEGMENT         the segment's file may be removed
- *   m c, m p, m u     points of the log: checkpoint, published, scrubbed
- *   m v               format of this index
+ *   s SHARD           position, size and hash of a shard
+ *   t SHARD           position of the shard's tombstone
+ *   d SHARD SEGMENT   the segment holds a dead record of the shard
+ *   l SEGMENT         live bytes in the segment
+ *   f SEGMENT         the segment is obsolete and its file may be deleted
+ *   m c, m p, m u     log positions: checkpoint, published, scrubbed
+ *   m v               index format version
  * </pre>
  */
 final class IndexKeys {
@@ -29,7 +29,9 @@ final class IndexKeys {
     static final byte[] PUBLISHED = {'m', 'p'};
     static final byte[] SCRUBBED = {'m', 'u'};
 
-    /** Stream, chunk, index. */
+    /**
+ * Stream id, chunk index and shard index.
+ */
     private static final int SHARD_BYTES = 2 * Long.BYTES + Integer.BYTES + Short.BYTES;
 
     private IndexKeys() {}

@@ -2,12 +2,18 @@ package io.cyxcloud.shardstore.disk;
 
 import java.nio.file.Path;
 
-/** Where an engine's index comes from: RocksDB in a folder, or memory in tests. */
+/**
+ * Opens an engine's index: RocksDB in production and an in-memory index in tests.
+ */
 interface IndexSource {
-    /** What is there; an empty one in place of one that cannot be read. */
+    /**
+ * Opens the existing index, or creates an empty one if it is unreadable.
+ */
     ShardIndex open();
 
-    /** An empty one in place of whatever is there. */
+    /**
+ * Replaces any existing index with an empty one.
+ */
     ShardIndex create();
 
     static IndexSource rocks(Path folder) {

@@ -3,15 +3,13 @@ package io.cyxcloud.shardstore.disk;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Durations since the last look, counted in buckets of a quarter of a power of two from 1 us to 17
- * minutes, so that a quantile is at most a fifth too high. Thread-safe.
+ * A latency histogram that resets each time it is read. It has four buckets per power of two from 1 us to 17 minutes, so a quantile is at most a fifth too high. Thread-safe.
  */
 public final class LatencyWindow {
     /**
-     * What was recorded since the last look.
-     *
-     * @param p99Us the 99th percentile in microseconds; 0 without any
-     */
+ * The statistics of one window.
+ * @param p99Us the 99th percentile in microseconds, or 0 without samples
+ */
     public record Taken(long count, long p99Us) {}
 
     private static final int STEPS = 4;
@@ -21,17 +19,20 @@ public final class LatencyWindow {
 
     private final AtomicLongArray counts = new AtomicLongArray(STEPS * POWERS);
 
-    /** A duration. */
     public void record(long nanos) {
         counts.incrementAndGet(bucket(Math.max(1, nanos / NANOS_PER_MICRO)));
     }
 
-    /** The 99th percentile in microseconds, 0 without any; begins a new window. */
+    /**
+ * Returns the 99th percentile in microseconds, or 0 without samples, and starts a new window.
+ */
     long takeP99Us() {
         return take().p99Us();
     }
 
-    /** Begins a new window, and returns the last one. */
+    /**
+ * Returns the current window and starts a new one.
+ */
     public Taken take() {
         long[] taken = new long[counts.length()];
         long total = 0;

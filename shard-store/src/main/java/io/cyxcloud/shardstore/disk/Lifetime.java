@@ -8,13 +8,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets calls in until it ends, and ends when they are through: RocksDB must not be called after.
+ * Admits calls until it is closed, and makes closing wait for running calls. RocksDB must not be called after it is closed.
  */
 final class Lifetime {
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
     private boolean ended;
 
-    /** Throws UNAVAILABLE after the end, and when the index fails. */
+    /**
+ * Runs the work. Throws UNAVAILABLE if the guard is closed or the index fails.
+ */
     <T extends @Nullable Object> T within(Supplier<T> work) {
         lock.readLock().lock();
         try {
@@ -29,7 +31,9 @@ final class Lifetime {
         }
     }
 
-    /** False when it had ended before. */
+    /**
+ * Waits for running calls and rejects further ones. Returns false if already closed.
+ */
     boolean end() {
         lock.writeLock().lock();
         try {

@@ -1,18 +1,16 @@
 package io.cyxcloud.shardstore.disk;
 
 /**
- * A place in a node's log of records.
- *
- * @param segment number of the segment file, from 0
- * @param offset bytes from the start of that file, a multiple of {@link
- *     RecordCodec#ALIGNMENT_BYTES}
+ * A position in a disk's record log.
+ * @param segment segment number, starting at 0
+ * @param offset byte offset in the segment, a multiple of {@link RecordCodec#ALIGNMENT_BYTES}
  */
 public record LogPoint(long segment, long offset) implements Comparable<LogPoint> {
     public static final LogPoint START = new LogPoint(0, 0);
 
     public LogPoint {
         if (segment < 0 || offset < 0 || offset % RecordCodec.ALIGNMENT_BYTES != 0) {
-            throw new IllegalArgumentException("log point " + segment + ":" + offset);
+            throw new IllegalArgumentException("invalid log position " + segment + ":" + offset);
         }
     }
 

@@ -5,7 +5,9 @@ import java.io.UncheckedIOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.NoSuchFileException;
 
-/** Visits the records of a stretch of the log, headers only. */
+/**
+ * Visits the record headers in a range of the log.
+ */
 final class LogReplay {
     private LogReplay() {}
 
@@ -25,7 +27,7 @@ final class LogReplay {
                     if (files.sizes().containsKey(segment.getKey())) {
                         throw e;
                     }
-                    // compaction removed the segment meanwhile
+                    // Compaction deleted the segment concurrently.
                 }
             }
         } catch (IOException e) {

@@ -13,10 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Two calls of the C library that Java has none for: {@code fallocate(2)} with FALLOC_FL_KEEP_SIZE,
- * which gives a file blocks beyond its end, and {@code truncate(2)} to the size that it has, which
- * takes them back. Without them (another system, another file system) files just grow as they are
- * written. Thread-safe.
+ * Wraps two libc calls that Java lacks. {@code fallocate(2)} with FALLOC_FL_KEEP_SIZE preallocates blocks past the end of a file, and {@code truncate(2)} to the current size frees them. Where they are unsupported, files simply grow as they are written. Thread-safe.
  */
 final class NativeFiles {
     private static final Logger LOG = LoggerFactory.getLogger(NativeFiles.class);
@@ -32,7 +29,9 @@ final class NativeFiles {
 
     private NativeFiles() {}
 
-    /** Whether the file has blocks of its own for the range now. */
+    /**
+ * Preallocates blocks for a range and returns whether that succeeded.
+ */
     static boolean reserve(Path file, long fromBytes, long lengthBytes) {
         return allocate(file, KEEP_SIZE, fromBytes, lengthBytes);
     }
@@ -61,7 +60,9 @@ final class NativeFiles {
         }
     }
 
-    /** Gives back what was reserved beyond {@code sizeBytes}, the size that the file has. */
+    /**
+ * Frees preallocated blocks beyond {@code sizeBytes}, which must be the file's current size.
+ */
     static void trim(Path file, long sizeBytes) {
         Calls calls = CALLS;
         if (calls == null) {
@@ -70,20 +71,20 @@ final class NativeFiles {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment name = arena.allocateFrom(file.toString());
             if ((int) calls.truncate.invokeExact(name, sizeBytes) != 0) {
-                LOG.warn("{}: reserved space was not given back", file);
+                LOG.warn("{}: failed to free preallocated space", file);
             }
         } catch (Throwable e) {
             throw new LinkageError("truncate", e);
         }
     }
 
-    @SuppressWarnings("restricted") // three well-known signatures
+    @SuppressWarnings("restricted") // Links only well-known libc signatures.
     private static @Nullable Calls link() {
         try {
             Linker linker = Linker.nativeLinker();
             SymbolLookup library = linker.defaultLookup();
             var integer = ValueLayout.JAVA_INT;
-            var offset = ValueLayout.JAVA_LONG; // off_t, 64 bits on the platforms that have both
+            var offset = ValueLayout.JAVA_LONG; // off_t is 64 bits on the platforms that have both calls.
             var address = ValueLayout.ADDRESS;
             return new Calls(
                     linker.downcallHandle(

@@ -1,12 +1,13 @@
 package io.cyxcloud.shardstore.disk;
 
-/** Keeps background work to its budget. */
+/**
+ * Limits the I/O rate of background work.
+ */
 @FunctionalInterface
 interface Pace {
     /**
-     * Accounts for work that was done, and waits as long as it is worth.
-     *
-     * @return false when the work should stop
-     */
+ * Charges completed work against the budget and sleeps for the corresponding time.
+ * @return false if the work should stop
+ */
     boolean spent(long bytes);
 }

@@ -5,20 +5,24 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record on its way to the log. Handed from thread to thread through queues, never shared. Owns
- * one reference of its payload, and a place in the engine's queue, until {@link #settle} or {@link
- * #fail}, exactly one of which is called, once.
+ * A record waiting to be written to the log. It is passed between threads through queues and never shared. It owns one reference to its payload and one slot in the engine's queue until either {@link #settle} or {@link #fail} is called, exactly once.
  */
 final class PendingRecord {
-    /** Why a record is written, and so when it need not be. */
+    /**
+ * The reason for a write, which also determines when it can be skipped.
+ */
     enum Purpose {
-        /** A new shard; not written when it is there already. */
+        /**
+ * A new shard. Skipped if the shard is already stored.
+ */
         PUT,
-        /** A deletion; not written when there is nothing to delete. */
+        /**
+ * A tombstone. Skipped if the shard does not exist.
+ */
         DELETE,
         /**
-         * A record that still counts, out of a segment to be removed; not when it no longer does.
-         */
+ * A live record copied by compaction. Skipped if it is no longer live.
+ */
         MOVE
     }
 
@@ -47,12 +51,10 @@ final class PendingRecord {
     }
 
     /**
-     * The payload was compared with its hash.
-     *
-     * @param blockCrcs CRC32C of each block of the payload
-     * @param before place of the record that this one takes the place of: a damaged one for a put,
-     *     the moved one for a move; null when there is none
-     */
+ * Stores the results of verifying the payload.
+ * @param blockCrcs CRC32C of each payload block
+ * @param before position of the record being replaced (the corrupt copy for a put, the source for a move), or null
+ */
     void checked(int[] blockCrcs, @Nullable LogPoint before) {
         this.crcs = blockCrcs;
         this.replaces = before;
@@ -62,7 +64,9 @@ final class PendingRecord {
         return purpose;
     }
 
-    /** Whether it was settled or failed. */
+    /**
+ * Returns whether the record has succeeded or failed.
+ */
     boolean isFinished() {
         return finished;
     }

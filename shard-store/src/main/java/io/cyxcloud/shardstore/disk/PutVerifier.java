@@ -15,9 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Compares incoming shards with their hash, and with what is stored under their id, on a few
- * threads of its own, so that neither event loops nor the committer hash. What passes goes on to
- * the committer; the rest is answered here.
+ * Verifies incoming shards against their hash and against any shard stored under the same id. Uses its own threads so that neither event loops nor the committer compute hashes. Records that need writing go to the committer; all others are completed here.
  */
 final class PutVerifier {
     private static final int CLOSE_STEP_SECONDS = 10;
@@ -46,12 +44,16 @@ final class PutVerifier {
                         Thread.ofPlatform().name("hasher-" + name + "-", 0).factory());
     }
 
-    /** Does not block. The engine keeps to {@code queueCountMax}, so there is room. */
+    /**
+ * Queues a record without blocking. The engine enforces {@code queueCountMax}, so the queue cannot overflow.
+ */
     void submit(PendingRecord record) {
         threads.execute(() -> verify(record));
     }
 
-    /** Finishes what was submitted. Nothing may be submitted any more. */
+    /**
+ * Waits for submitted records. Callers must not submit afterwards.
+ */
     void close() throws InterruptedException {
         threads.shutdown();
         boolean ended = false;
@@ -60,12 +62,14 @@ final class PutVerifier {
         }
     }
 
-    /** In the caller's thread. */
+    /**
+ * Verifies a record on the calling thread.
+ */
     void verify(PendingRecord record) {
         RecordHeader header = record.header();
         try {
             if (!hash(record.payload()).equals(header.blake3())) {
-                throw new ShardException(ShardFailure.CORRUPT, header.shard() + ": BLAKE3 differs");
+                throw new ShardException(ShardFailure.CORRUPT, header.shard() + ": BLAKE3 mismatch");
             }
             Optional<IndexEntry> stored = index.find(header.shard());
             if (stored.isPresent() && !stored.get().blake3().equals(header.blake3())) {
@@ -88,7 +92,7 @@ final class PutVerifier {
     }
 
     static ShardException otherBytesStored(ShardId id) {
-        return new ShardException(ShardFailure.REFUSED, id + " is stored with other bytes");
+        return new ShardException(ShardFailure.REFUSED, id + " is already stored with different content");
     }
 
     private boolean intact(ShardId id, IndexEntry entry) {

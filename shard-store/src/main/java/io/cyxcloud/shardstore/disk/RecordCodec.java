@@ -12,7 +12,7 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
- * The bytes of a record in a segment file, format 1. Pure and thread-safe. Numbers are big-endian.
+ * Encodes and decodes segment records, format 1. Pure and thread-safe. Numbers are big-endian.
  *
  * <pre>
  *  0                   1                   2                   3
@@ -31,7 +31,7 @@ import java.util.zip.CRC32C;
  * |                                                               | 40
  * |              number of this segment, 8 bytes                  |
  * |                                                               | 48
- * |              taken in at, Unix ms, 8 bytes                    |
+ * |              accepted at, Unix ms, 8 bytes                    |
  * |                                                               | 56
  * |                BLAKE3 of the payload, 32 bytes                |
  * :                                                               :
@@ -45,13 +45,15 @@ import java.util.zip.CRC32C;
  * +---------------------------------------------------------------+
  * </pre>
  *
- * <p>kind: 1 shard, 2 tombstone. k and m are 0 when the writer did not say. A record carries its
- * own place, so that a header found by stepping through damaged bytes counts only where it belongs.
+ * <p>kind: 1 shard, 2 tombstone. k and m are 0 if the writer did not set them. A record stores its
+ * own position, so a header found while skipping damaged bytes is accepted only at that position.
  */
 final class RecordCodec {
     static final int HEADER_BYTES = 96;
 
-    /** Records start at multiples of this: a page, and the step when looking for a header. */
+    /**
+ * Records start at multiples of this page size, which is also the step when searching for a header.
+ */
     static final int ALIGNMENT_BYTES = 4096;
 
     private static final int MAGIC = 0x43595853;
@@ -60,7 +62,7 @@ final class RecordCodec {
 
     static {
         int tableMax = ShardLimits.blockCount(ShardLimits.SHARD_SIZE_BYTES_MAX) * Integer.BYTES;
-        // One page is read to learn all about a record.
+        // Reading one page must yield all of a record's metadata.
         if (HEADER_BYTES + tableMax > ALIGNMENT_BYTES) {
             throw new AssertionError("header and block checksums exceed a page");
         }
@@ -68,7 +70,9 @@ final class RecordCodec {
 
     private RecordCodec() {}
 
-    /** Bytes of a record with a payload of {@code sizeBytes}, with padding. */
+    /**
+ * Returns the padded size of a record with a payload of {@code sizeBytes}.
+ */
     static long recordBytes(int sizeBytes) {
         long content =
                 HEADER_BYTES
@@ -78,11 +82,10 @@ final class RecordCodec {
     }
 
     /**
-     * Writes header and block checksums ({@link RecordHeader#payloadOffset} bytes).
-     *
-     * @param at where the record will lie
-     * @param crcs CRC32C of each block of the payload
-     */
+ * Writes the header and block checksums ({@link RecordHeader#payloadOffset} bytes).
+ * @param at the record's position in the log
+ * @param crcs CRC32C of each payload block
+ */
     static void encode(RecordHeader header, LogPoint at, int[] crcs, ByteBuffer out) {
         if (crcs.length != ShardLimits.blockCount(header.sizeBytes())) {
             throw new IllegalArgumentException(crcs.length + " block checksums for " + header);
@@ -112,11 +115,10 @@ final class RecordCodec {
     }
 
     /**
-     * Reads the header at the buffer's position, which is left alone.
-     *
-     * @param at where the bytes were found
-     * @return empty unless a sound record that belongs there starts here, checksums included
-     */
+ * Decodes the header at the buffer's position without advancing it.
+ * @param at the log position from which the bytes were read
+ * @return the header, or empty if it is invalid, fails its checksum or belongs to another position
+ */
     static Optional<RecordHeader> decode(ByteBuffer source, LogPoint at) {
         ByteBuffer in = source.slice();
         if (in.remaining() < HEADER_BYTES || in.getInt() != MAGIC || in.get() != VERSION) {
@@ -147,7 +149,9 @@ final class RecordCodec {
         return Optional.of(new RecordHeader(kind.get(), shard, sizeBytes, blake3, in.getLong(48)));
     }
 
-    /** Checksums of {@code count} blocks, from the record that starts at the buffer's position. */
+    /**
+ * Returns the checksums of {@code count} blocks of the record at the buffer's position.
+ */
     static int[] crcs(ByteBuffer record, int firstBlock, int count) {
         int[] crcs = new int[count];
         int start = record.position() + HEADER_BYTES + firstBlock * Integer.BYTES;

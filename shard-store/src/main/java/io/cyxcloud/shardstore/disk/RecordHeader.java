@@ -5,18 +5,17 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.protocol.ShardLimits;
 
 /**
- * What a record says about its payload, wherever it lies.
- *
- * @param sizeBytes payload bytes; 0 for a tombstone
- * @param blake3 of the payload, 32 bytes; zeros for a tombstone
- * @param atMs when the node took it in, Unix ms
+ * The position-independent metadata of a record.
+ * @param sizeBytes payload size; 0 for a tombstone
+ * @param blake3 32-byte hash of the payload; zeros for a tombstone
+ * @param atMs time at which the node accepted the record, in Unix ms
  */
 record RecordHeader(RecordKind kind, ShardId shard, int sizeBytes, Bytes blake3, long atMs) {
     private static final Bytes NO_HASH = Bytes.copyOf(new byte[ShardLimits.HASH_SIZE_BYTES]);
 
     RecordHeader {
         if (sizeBytes < 0 || sizeBytes > ShardLimits.SHARD_SIZE_BYTES_MAX) {
-            throw new IllegalArgumentException("shard size " + sizeBytes);
+            throw new IllegalArgumentException("invalid shard size " + sizeBytes);
         }
         if (blake3.size() != ShardLimits.HASH_SIZE_BYTES) {
             throw new IllegalArgumentException("BLAKE3 of " + blake3.size() + " bytes");
@@ -30,12 +29,16 @@ record RecordHeader(RecordKind kind, ShardId shard, int sizeBytes, Bytes blake3,
         return new RecordHeader(RecordKind.TOMBSTONE, shard, 0, NO_HASH, atMs);
     }
 
-    /** Bytes of header and block checksums: where the payload begins in the record. */
+    /**
+ * Returns the payload's offset in the record, after the header and block checksums.
+ */
     int payloadOffset() {
         return RecordCodec.HEADER_BYTES + ShardLimits.blockCount(sizeBytes) * Integer.BYTES;
     }
 
-    /** Bytes of the whole record in the file, with padding. */
+    /**
+ * Returns the padded size of the entire record.
+ */
     long recordBytes() {
         return RecordCodec.recordBytes(sizeBytes);
     }

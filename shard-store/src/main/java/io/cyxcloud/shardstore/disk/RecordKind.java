@@ -2,11 +2,17 @@ package io.cyxcloud.shardstore.disk;
 
 import java.util.Optional;
 
-/** What a record in a segment says. */
+/**
+ * The type of a segment record.
+ */
 enum RecordKind {
-    /** The shard is here. */
+    /**
+ * A stored shard.
+ */
     SHARD(1),
-    /** The shard was deleted. */
+    /**
+ * A shard deletion.
+ */
     TOMBSTONE(2);
 
     private final byte code;
@@ -15,7 +21,9 @@ enum RecordKind {
         this.code = (byte) code;
     }
 
-    /** The byte in the record; never reused for another meaning. */
+    /**
+ * Returns the on-disk type code. Codes are never reused.
+ */
     byte code() {
         return code;
     }

@@ -13,16 +13,16 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the blocks of one record and checks header and blocks. Thread-safe. */
+/**
+ * Reads blocks of a record and verifies its header and block checksums. Thread-safe.
+ */
 final class RecordReader {
     private RecordReader() {}
 
     /**
-     * The blocks that cover a range inside the shard.
-     *
-     * @throws ShardException CORRUPT when what lies there is not what the index and the checksums
-     *     say, UNAVAILABLE when the disk does not answer
-     */
+ * Reads the blocks that cover a range of the shard.
+ * @throws ShardException CORRUPT if the data does not match the index or the checksums, UNAVAILABLE on other I/O errors
+ */
     static ShardSlice read(
             SegmentFiles files, ShardId id, IndexEntry entry, int offset, int lengthBytes) {
         int tableBytes = ShardLimits.blockCount(entry.sizeBytes()) * Integer.BYTES;
@@ -50,7 +50,7 @@ final class RecordReader {
             done = true;
             return slice;
         } catch (EOFException | NoSuchFileException e) {
-            throw corrupt(id, "record is cut off", e);
+            throw corrupt(id, "record is truncated", e);
         } catch (IOException e) {
             throw failure(id, e);
         } finally {
@@ -72,7 +72,9 @@ final class RecordReader {
         }
     }
 
-    /** Bytes that cannot be read are a damaged shard; anything else is the disk's trouble. */
+    /**
+ * Maps a media error to CORRUPT and any other I/O error to UNAVAILABLE.
+ */
     private static ShardException failure(ShardId id, IOException cause) {
         return DiskTrouble.isMedia(cause)
                 ? corrupt(id, String.valueOf(cause.getMessage()), cause)

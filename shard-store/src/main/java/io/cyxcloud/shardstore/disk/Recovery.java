@@ -6,16 +6,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings the index up to what the segments say, when a node starts: from the index's checkpoint on,
- * or from the beginning when the index is missing, unreadable or knows of bytes that are not there.
- * Runs in the opening thread, before anything else uses the files.
+ * Brings the index up to date with the segments at startup. Replays from the index's checkpoint, or from the beginning if the index is missing, unreadable or ahead of the segments. Runs on the opening thread before anything else uses the files.
  */
 final class Recovery {
     /**
-     * What was found.
-     *
-     * @param end where the log goes on; torn records beyond it are still in the file
-     */
+ * The recovered state.
+ * @param end the position of the next write; torn records beyond it are still in the file
+ */
     record Result(ShardIndex index, SegmentUse use, LogPoint end) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
@@ -34,8 +31,9 @@ final class Recovery {
     }
 
     /**
-     * @param tailBytes how much of the log's end may not have been durable at a crash
-     */
+ * Runs recovery.
+ * @param tailBytes length of the log tail that may not have been durable at a crash
+ */
     static Result run(SegmentFiles files, IndexSource source, long tailBytes) throws IOException {
         files.ensureHeadroom(0);
         ShardIndex index = source.open();
@@ -45,7 +43,7 @@ final class Recovery {
             LogPoint checkpoint = index.checkpoint().orElse(LogPoint.START);
             if (!checkpoint.equals(LogPoint.START)
                     && checkpoint.offset() > sizes.getOrDefault(checkpoint.segment(), -1L)) {
-                LOG.warn("the index knows more than the segments: rebuilding it");
+                LOG.warn("the index is ahead of the segments; rebuilding it");
                 index.close();
                 index = source.create();
                 checkpoint = LogPoint.START;
@@ -62,7 +60,9 @@ final class Recovery {
         }
     }
 
-    /** A crash may have come between the decision and the removal. */
+    /**
+ * Deletes segments that were marked obsolete just before a crash.
+ */
     private static void removeForgotten(SegmentFiles files, ShardIndex index) throws IOException {
         IndexChanges changes = new IndexChanges();
         for (long segment : index.forgotten()) {
@@ -99,12 +99,10 @@ final class Recovery {
     }
 
     /**
-     * Makes a torn record unrecognisable. Left as it is, an index rebuilt later, when more has been
-     * written behind it, would take it for a damaged shard, and prefer it to a sound copy before
-     * it.
-     */
+ * Erases the header of a torn record. Otherwise a later index rebuild would find it in the middle of the log, treat it as a corrupt shard and prefer it to an earlier intact copy.
+ */
     private void wipe(RecordHeader header, LogPoint at) throws IOException {
-        LOG.warn("{} at {} was not written whole", header.shard(), at);
+        LOG.warn("{} at {} was only partially written", header.shard(), at);
         try (SegmentFile file = files.open(at.segment())) {
             file.write(AlignedBuffer.allocate(RecordCodec.ALIGNMENT_BYTES), at.offset());
             file.sync();

@@ -31,13 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The index in RocksDB without a write-ahead log: whatever a crash takes from it is read again from
- * the segments, from the checkpoint on. The checkpoint is written in the same batch as the entries
- * before it, and RocksDB persists whole batches in order, so that every entry from before a
- * checkpoint that is found is there too.
- *
- * <p>Small on purpose, because many nodes may share a process: at most two memtables of 2 MiB and 1
- * MiB of block cache. Thread-safe, but not to be used after {@link #close}.
+ * A RocksDB shard index without a write-ahead log. Updates lost in a crash are replayed from the segments, starting at the checkpoint. The checkpoint is written in the same batch as the entries it covers, and RocksDB persists batches atomically and in order, so a surviving checkpoint implies that all earlier entries survived.
+ * 
+ * <p>Memory use is kept low because many nodes may share a process: at most two 2 MiB memtables and a 1 MiB block cache. Thread-safe, but must not be used after {@link #close}.
  */
 final class RocksIndex implements ShardIndex {
     private static final Logger LOG = LoggerFactory.getLogger(RocksIndex.class);
@@ -81,7 +77,9 @@ final class RocksIndex implements ShardIndex {
         }
     }
 
-    /** Opens the index; one that cannot be opened is deleted and begun anew. */
+    /**
+ * Opens the index, or replaces it with an empty one if it cannot be opened.
+ */
     static RocksIndex open(Path folder) {
         RocksDB.loadLibrary();
         try {
@@ -90,7 +88,7 @@ final class RocksIndex implements ShardIndex {
                 return index;
             }
             index.close();
-            LOG.warn("index {} is of another format and will be rebuilt", folder);
+            LOG.warn("index {} has a different format and will be rebuilt", folder);
         } catch (RocksDBException e) {
             if (DiskTrouble.isFull(e)) {
                 throw new IndexException(e); // the index is intact, and a rebuild would not fit
@@ -100,7 +98,9 @@ final class RocksIndex implements ShardIndex {
         return create(folder);
     }
 
-    /** An empty index in place of whatever is there. */
+    /**
+ * Replaces any existing index with an empty one.
+ */
     static RocksIndex create(Path folder) {
         RocksDB.loadLibrary();
         deleteTree(folder);
@@ -113,7 +113,9 @@ final class RocksIndex implements ShardIndex {
         }
     }
 
-    /** Opens the index of a node that does not run, and leaves it as it is. */
+    /**
+ * Opens the index of a stopped node without modifying it.
+ */
     static RocksIndex openReadOnly(Path folder) {
         RocksDB.loadLibrary();
         try {
@@ -125,7 +127,7 @@ final class RocksIndex implements ShardIndex {
 
     private boolean isOurs() throws RocksDBException {
         if (db.get(IndexKeys.FORMAT) == null && db.get(IndexKeys.CHECKPOINT) == null) {
-            // Written first, so that it is there whenever anything is.
+            // Write the format first, so that every non-empty index has it.
             db.put(unlogged, IndexKeys.FORMAT, FORMAT);
         }
         return Arrays.equals(db.get(IndexKeys.FORMAT), FORMAT);

@@ -8,9 +8,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Reads every record that counts once in a period and compares it with its checksums, in the order
- * of the log, so that damage is found while other shards can still mend it. Where it is is kept in
- * the index, so that restarts do not begin again. Used by one thread; the figures are for any.
+ * Verifies the checksums of every live record once per period, in log order, so that corruption is found while other shards can still repair it. The cursor is stored in the index and survives restarts. Used by one thread; the statistics are thread-safe.
  */
 final class Scrubber {
     private static final int PERMILLE = 1000;
@@ -22,7 +20,7 @@ final class Scrubber {
     private final EngineListener listener;
     private final AtomicLong corruptCount = new AtomicLong();
     private volatile LogPoint cursor;
-    // Bytes that count and were seen in the cursor's segment; negative: not from its start on.
+    // Live bytes seen in the cursor's segment. Negative if the scan did not begin at the segment's start.
     private long seenBytes = Long.MIN_VALUE;
 
     Scrubber(SegmentFiles files, Recovery.Result found, CommitLog log, EngineListener listener) {
@@ -34,12 +32,16 @@ final class Scrubber {
         this.cursor = index.scrubbed();
     }
 
-    /** Records found corrupt since the start. */
+    /**
+ * Returns the number of corrupt records found since startup.
+ */
     long corruptCount() {
         return corruptCount.get();
     }
 
-    /** How much of the log this round has verified, 0 to 1,000. */
+    /**
+ * Returns the progress of the current pass, 0 to 1,000.
+ */
     int progressPermille() {
         LogPoint at = cursor;
         long total = Math.max(1, use.sizeBytes());
@@ -51,11 +53,9 @@ final class Scrubber {
     }
 
     /**
-     * Verifies records from where the last call ended, at least one, until {@code bytes} are
-     * verified or the log's end is reached: then the next call begins a new round.
-     *
-     * @return bytes verified
-     */
+ * Verifies at least one record from the cursor, until {@code bytes} are verified or the log ends. After the end of the log, the next call starts a new pass.
+ * @return the number of bytes verified
+ */
     long step(long bytes) throws IOException {
         LogPoint end = log.end();
         Map.Entry<Long, SegmentUse.Use> segment = use.all().ceilingEntry(cursor.segment());
@@ -79,7 +79,7 @@ final class Scrubber {
         }
         boolean sealed = segment.getKey() < end.segment();
         if (sealed && seenBytes >= 0 && seenBytes < use.liveBytes(segment.getKey())) {
-            // Something was stepped over with a damaged header.
+            // The scan skipped a live record with a damaged header.
             verifySegment(segment.getKey());
         }
         seenBytes = Long.MIN_VALUE;
@@ -88,9 +88,8 @@ final class Scrubber {
     }
 
     /**
-     * Reads every shard that should be in a segment. Finds them by looking at the whole index, so
-     * only for a segment on which something failed.
-     */
+ * Verifies every shard that the index locates in a segment. This scans the entire index, so use it only for suspect segments.
+ */
     void verifySegment(long segment) {
         index.forEach((shard, entry) -> {
             if (entry.at().segment() == segment) {

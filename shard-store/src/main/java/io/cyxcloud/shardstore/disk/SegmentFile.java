@@ -3,26 +3,30 @@ package io.cyxcloud.shardstore.disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** A segment that is being written. Owned by one thread. */
+/**
+ * A segment that is open for writing. Not thread-safe.
+ */
 interface SegmentFile extends AutoCloseable {
     /**
-     * Asks for space ahead of writing. Advice: where it cannot be had, writing finds its own or
-     * fails. The file does not grow by it.
-     */
+ * Preallocates space without changing the file size. Best effort: if it fails, later writes allocate space or fail themselves.
+ */
     void reserve(long fromBytes, long lengthBytes);
 
     /**
-     * Writes all bytes that remain in {@code pages}; durable after {@link #sync}.
-     *
-     * @param pages an {@link AlignedBuffer}'s, a multiple of {@link RecordCodec#ALIGNMENT_BYTES}
-     * @param offset a multiple of the same
-     */
+ * Writes the remaining bytes of {@code pages}. They are durable after {@link #sync}.
+ * @param pages an {@link AlignedBuffer} with a multiple of {@link RecordCodec#ALIGNMENT_BYTES} remaining
+ * @param offset a multiple of the same alignment
+ */
     void write(ByteBuffer pages, long offset) throws IOException;
 
-    /** Returns when everything written is durable. */
+    /**
+ * Blocks until all written bytes are durable.
+ */
     void sync() throws IOException;
 
-    /** Cuts off what lies beyond, reserved space included; returns when that is durable. */
+    /**
+ * Durably truncates the file and frees preallocated space.
+ */
     void truncate(long sizeBytes) throws IOException;
 
     @Override

@@ -5,14 +5,17 @@ import java.nio.ByteBuffer;
 import java.util.NavigableMap;
 
 /**
- * Where the segments of one log lie: files in a folder, or simulated ones in tests. Thread-safe;
- * one thread at a time writes.
+ * The segment files of one log, on disk or simulated in tests. Thread-safe, with one writer at a time.
  */
 interface SegmentFiles extends AutoCloseable {
-    /** Segment number to size in bytes. */
+    /**
+ * Returns the size in bytes of each segment, by segment number.
+ */
     NavigableMap<Long, Long> sizes() throws IOException;
 
-    /** Bytes the file system has left for us. */
+    /**
+ * Returns the usable free space of the file system.
+ */
     long freeBytes() throws IOException;
 
     /**
@@ -30,19 +33,29 @@ interface SegmentFiles extends AutoCloseable {
     /** Allocates the {@link SpaceReserve} if well over {@code freeBytesMin} stay free. */
     void restoreReserve(long freeBytesMin);
 
-    /** A new, empty segment, whose name is durable. The caller closes it. */
+    /**
+ * Creates an empty segment with a durable directory entry. The caller closes it.
+ */
     SegmentFile create(long segment) throws IOException;
 
-    /** An existing segment, to go on writing. The caller closes it. */
+    /**
+ * Opens an existing segment for writing. The caller closes it.
+ */
     SegmentFile open(long segment) throws IOException;
 
-    /** Removes a segment; returns when that is durable. Nothing happens when there is none. */
+    /**
+ * Durably deletes a segment. Does nothing if it does not exist.
+ */
     void delete(long segment) throws IOException;
 
-    /** Fills {@code into}; throws EOFException when the segment ends before. */
+    /**
+ * Fills {@code into}. Throws EOFException if the segment ends first.
+ */
     void read(LogPoint at, long skipBytes, ByteBuffer into) throws IOException;
 
-    /** Throws IOException unless the disk itself gives the segment's first page. */
+    /**
+ * Reads the segment's first page from the device. Throws IOException if that fails.
+ */
     void probe(long segment) throws IOException;
 
     @Override

@@ -11,12 +11,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the records of one segment in order. Damaged bytes are stepped over, page by page, until a
- * header is found that belongs where it lies: one bad header must not cost the records after it.
- * Used by one thread.
+ * Reads the records of one segment in order. Skips damaged bytes page by page until it finds a header that is valid for its position, so one bad header does not hide later records. Not thread-safe.
  */
 final class SegmentScan {
-    /** Takes one record. */
+    /**
+ * Receives each record.
+ */
     @FunctionalInterface
     interface Visitor {
         void accept(RecordHeader header, LogPoint at) throws IOException;
@@ -26,14 +26,18 @@ final class SegmentScan {
 
     private static final Logger LOG = LoggerFactory.getLogger(SegmentScan.class);
 
-    /** Read at once where records are small; a large record's payload is not worth reading. */
+    /**
+ * Read-ahead size for small records. For large records only the header page is read.
+ */
     private static final int WINDOW_BYTES = 256 << 10;
 
-    /** Pages that the disk cannot read, after which the rest of a segment counts as lost. */
+    /**
+ * Number of unreadable pages after which the rest of a segment is treated as lost.
+ */
     private static final int UNREADABLE_MAX = 16;
 
     private final SegmentFiles files;
-    // As large as was needed so far.
+    // Grows on demand.
     private ByteBuffer window = ByteBuffer.allocate(0);
     private long windowFrom;
     private boolean smallRecords = true;
@@ -44,20 +48,19 @@ final class SegmentScan {
         this.files = files;
     }
 
-    /** Visits the records from {@code from} to {@code sizeBytes}, whatever their payload. */
+    /**
+ * Visits the records from {@code from} to {@code sizeBytes} without verifying payloads.
+ */
     LogPoint scan(LogPoint from, long sizeBytes, Visitor visitor) throws IOException {
         return scan(from, sizeBytes, sizeBytes, visitor, (header, at) -> {});
     }
 
     /**
-     * Visits the records from {@code from} to {@code sizeBytes}.
-     *
-     * @param verifyFrom records that reach past this offset may be torn: their blocks are compared
-     *     with their checksums
-     * @param torn told of those that fail and have a sound record after them, before that one is
-     *     visited; those at the very end are just behind what is returned
-     * @return where the last sound record ends
-     */
+ * Visits the records from {@code from} to {@code sizeBytes}.
+ * @param verifyFrom records that extend past this offset may be torn, so their block checksums are verified
+ * @param torn receives each torn record before the next intact record is visited; torn records at the very end are not reported and lie beyond the returned position
+ * @return the end of the last intact record
+ */
     LogPoint scan(LogPoint from, long sizeBytes, long verifyFrom, Visitor visitor, Visitor torn)
             throws IOException {
         LogPoint at = from;
@@ -97,12 +100,16 @@ final class SegmentScan {
         return end;
     }
 
-    /** Called by a visitor: nothing more is visited. */
+    /**
+ * Stops the scan after the current record. Called by a visitor.
+ */
     void stop() {
         stopped = true;
     }
 
-    /** Empty too when the payload does not fit in the file. */
+    /**
+ * Returns the header at a position, or empty if it is invalid or its payload extends past the end of the file.
+ */
     private Optional<RecordHeader> headerAt(LogPoint at, long sizeBytes) throws IOException {
         int pageBytes = (int) Math.min(RecordCodec.ALIGNMENT_BYTES, sizeBytes - at.offset());
         if (!covers(at.offset(), pageBytes)
@@ -140,7 +147,9 @@ final class SegmentScan {
         }
     }
 
-    /** Only right after the header was read: the block checksums are in its page. */
+    /**
+ * Verifies the payload. Must be called right after reading the header, whose page holds the block checksums.
+ */
     private boolean payloadSound(Found found) throws IOException {
         int sizeBytes = found.header.sizeBytes();
         int blockCount = ShardLimits.blockCount(sizeBytes);

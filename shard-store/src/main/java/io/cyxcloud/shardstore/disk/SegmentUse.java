@@ -5,16 +5,14 @@ import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * How large each segment is, and how much of it counts. Changed by whoever holds the {@link
- * CommitLog}; read by any thread.
+ * Tracks the total and live bytes of each segment. Updated under the {@link CommitLog} lock and readable from any thread.
  */
 final class SegmentUse {
     /**
-     * One segment.
-     *
-     * @param sizeBytes of its file
-     * @param liveBytes of records that count: shards that are there, deletions still needed
-     */
+ * The usage of one segment.
+ * @param sizeBytes file size
+ * @param liveBytes size of the current shard records and of the tombstones that are still needed
+ */
     record Use(long sizeBytes, long liveBytes) {
         long garbageBytes() {
             return sizeBytes - liveBytes;
@@ -26,7 +24,9 @@ final class SegmentUse {
     private final ConcurrentSkipListMap<Long, Use> segments = new ConcurrentSkipListMap<>();
     private volatile Copied copied = new Copied(0, 0);
 
-    /** Segments whose files are gone do not count. */
+    /**
+ * Creates the tracker, ignoring live byte counts of segments whose files no longer exist.
+ */
     static SegmentUse of(Map<Long, Long> sizes, Map<Long, Long> liveBytes) {
         SegmentUse use = new SegmentUse();
         sizes.forEach((segment, size) ->
@@ -58,7 +58,9 @@ final class SegmentUse {
         segments.remove(segment);
     }
 
-    /** A view, in the order of the log. */
+    /**
+ * Returns a live view in log order.
+ */
     NavigableMap<Long, Use> all() {
         return segments;
     }
@@ -72,7 +74,9 @@ final class SegmentUse {
         copied = new Copied(segment, bytes);
     }
 
-    /** Bytes that count against the capacity: a running compaction must not make a disk full. */
+    /**
+ * Returns the bytes charged against the capacity. Copies made by a running compaction are excluded so that they cannot fill the disk.
+ */
     long chargedBytes() {
         Copied now = copied;
         return Math.max(0, sizeBytes() - (exists(now.segment) ? now.bytes : 0));

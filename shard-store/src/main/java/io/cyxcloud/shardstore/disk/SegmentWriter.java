@@ -8,21 +8,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Appends batches of records to the newest segment and makes each durable with one sync. Owned by
- * the {@link CommitLog}.
- *
- * <p>Records are laid out in one reused buffer of whole pages: the copy costs 0.1 processor seconds
- * a GiB and lets the file be written around the page cache, which saves several times that. Space
- * is reserved some way ahead, so that the file system need not look for blocks at each sync; a file
- * still ends where its log ends, so that a crash's torn tail can be cut off and forgotten.
+ * Appends batches of records to the newest segment, with one sync per batch. Owned by the {@link CommitLog}.
+ * 
+ * <p>Records are copied into one reusable page-aligned buffer. The copy costs 0.1 CPU seconds per GiB and enables O_DIRECT, which saves several times as much. Space is preallocated so that syncs need no block allocation. The file size still equals the end of the log, so a torn tail can simply be truncated after a crash.
  */
 final class SegmentWriter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentWriter.class);
 
-    /** What one write call takes; many nodes may share a process, each with such a buffer. */
+    /**
+ * Maximum size of one write call. Kept small because each node in a shared process has such a buffer.
+ */
     private static final int BUFFER_BYTES_MAX = 1 << 20;
 
-    /** Small beside a segment: fourteen development nodes reserve it on one disk. */
+    /**
+ * Preallocation step. Kept small because fourteen development nodes may share one disk.
+ */
     private static final long RESERVE_BYTES = 16 << 20;
 
     /** With less free space, preallocation by nodes that share a disk could fill it. */
@@ -35,7 +35,9 @@ final class SegmentWriter implements AutoCloseable {
     private LogPoint end;
     private long reservedTo;
 
-    /** Goes on at {@code end}; what lies beyond in that segment is cut off. */
+    /**
+ * Resumes writing at {@code end} and truncates anything beyond it in that segment.
+ */
     SegmentWriter(SegmentFiles files, LogPoint end, long segmentSizeBytesMax) throws IOException {
         this.files = files;
         this.segmentSizeBytesMax = segmentSizeBytesMax;
@@ -52,32 +54,36 @@ final class SegmentWriter implements AutoCloseable {
         this.reservedTo = end.offset();
     }
 
-    /** Where the next record goes. */
+    /**
+ * Returns the position of the next record.
+ */
     LogPoint end() {
         return end;
     }
 
-    /** Whether {@code bytes} more fit in the segment. */
+    /**
+ * Returns whether {@code bytes} more fit in the current segment.
+ */
     boolean fits(long bytes) {
         return end.offset() + bytes <= segmentSizeBytesMax;
     }
 
-    /** Begins the next segment; all of this one is durable already. */
+    /**
+ * Starts the next segment. The current one is already durable.
+ */
     void roll() throws IOException {
         file.truncate(end.offset());
         begin(end.segment() + 1);
     }
 
     /**
-     * Leaves a segment that cannot be written any more; what follows goes into the next one.
-     * Records whose writing failed may stay behind its end when it cannot be cut off: they count
-     * again only in an index rebuilt from all segments, as shards that nobody was told of.
-     */
+ * Abandons an unwritable segment and continues in the next one. If the truncate fails, failed records may remain past the segment's end. They reappear only if the index is rebuilt from all segments, as shards that were never acknowledged.
+ */
     void abandon() throws IOException {
         try {
             file.truncate(end.offset());
         } catch (IOException e) {
-            LOG.warn("segment {} was not cut off at {}", end.segment(), end, e);
+            LOG.warn("failed to truncate segment {} at {}", end.segment(), end, e);
         }
         begin(end.segment() + 1);
     }
@@ -94,16 +100,15 @@ final class SegmentWriter implements AutoCloseable {
         try {
             file.close();
         } catch (IOException e) {
-            LOG.warn("segment {} was not closed", end.segment(), e);
+            LOG.warn("failed to close segment {}", end.segment(), e);
         }
     }
 
     /**
-     * Appends all records, in order, and waits until they are durable.
-     *
-     * @return where each record begins
-     * @throws IOException when nothing of it may be relied on; {@link #end} is where it was
-     */
+ * Appends the records in order and blocks until they are durable.
+ * @return the position of each record
+ * @throws IOException if the append failed; no record may be assumed durable and {@link #end} is unchanged
+ */
     List<LogPoint> append(List<PendingRecord> records) throws IOException {
         long bytes = records.stream().mapToLong(PendingRecord::recordBytes).sum();
         reserve(end.offset() + bytes);
@@ -135,7 +140,9 @@ final class SegmentWriter implements AutoCloseable {
         return places;
     }
 
-    /** Zeros up to the next page. */
+    /**
+ * Pads with zeros to the next page boundary.
+ */
     private void pad() {
         int page = RecordCodec.ALIGNMENT_BYTES;
         int target = Math.ceilDiv(buffer.position(), page) * page;
@@ -169,7 +176,9 @@ final class SegmentWriter implements AutoCloseable {
         }
     }
 
-    /** Cuts off what a failed append may have left, so that the next one can be tried. */
+    /**
+ * Truncates the remains of a failed append so that the next one can be attempted.
+ */
     void rewind(LogPoint to) throws IOException {
         end = to;
         file.truncate(end.offset());

@@ -21,23 +21,23 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Durable shards in one folder: an append-only log of records in segment files ({@link
- * RecordCodec}), and an index of where each shard lies, which can be rebuilt from them.
- *
+ * Stores shards durably in one directory, as an append-only log of records in segment files ({@link
+ * RecordCodec}) and an index that can be rebuilt from the log.
+ * 
  * <pre>
- *   put -> hash threads: BLAKE3, block CRC32Cs -> queue -> committer: write, sync, index, answer
- *   read -> index -> positional read of header and blocks -> checks -> slice
- *   upkeep: closed segments -> compaction, scrubbing
+ *   put -> hash threads: BLAKE3, block CRC32Cs -> queue -> committer: write, sync, index, ack
+ *   read -> index -> positional read of header and blocks -> verify -> slice
+ *   maintenance: sealed segments -> compaction, scrubbing
  * </pre>
- *
- * <p>The invariant: a put that was answered is found by every later read and after every crash,
- * with exactly these bytes, or found CORRUPT, never with others. A shard's bytes never change: a
- * put of the same id with another hash is refused. A put of the same bytes again is answered from
- * what is there, once that has been read and checked; a damaged record is replaced.
- *
- * <p>Thread-safe. {@link #put} and {@link #delete} do not block; {@link #read} reads the disk in
- * the caller's thread, which must not be interrupted meanwhile: that would fail the reads of others
- * on the same segment.
+ * 
+ * <p>Invariant: after a put is acknowledged, every later read, even after a crash, returns exactly
+ * those bytes or fails with CORRUPT. Shards are immutable, so a put of the same id with a different
+ * hash is rejected. A repeated put of the same bytes succeeds once the stored copy is verified, and
+ * replaces that copy if it is corrupt.
+ * 
+ * <p>Thread-safe. {@link #put} and {@link #delete} do not block. {@link #read} does disk I/O on the
+ * calling thread, which must not be interrupted, because that would fail concurrent reads of the
+ * same segment.
  */
 public final class ShardEngine implements AutoCloseable {
     private final EngineConfig config;
@@ -59,16 +59,17 @@ public final class ShardEngine implements AutoCloseable {
     private final EngineListener listener;
     private volatile @Nullable String lostReason;
 
-    /** As {@link #open(Path, EngineConfig, EngineListener, InstantSource)}, telling nobody. */
+    /**
+ * Calls {@link #open(Path, EngineConfig, EngineListener, InstantSource)} without a listener.
+ */
     public static ShardEngine open(Path folder, EngineConfig config) {
         return open(folder, config, EngineListener.none(), InstantSource.system());
     }
 
     /**
-     * Opens the folder, made when missing; reads the log as far as the index does not know it.
-     *
-     * @throws StorageFolderException when the folder is in use or cannot be read
-     */
+ * Opens the directory, creating it if needed, and replays the part of the log that is not yet indexed.
+ * @throws StorageFolderException if the directory is in use or unreadable
+ */
     public static ShardEngine open(
             Path folder, EngineConfig config, EngineListener listener, InstantSource clock) {
         FolderLock lock = FolderLock.take(folder);
@@ -81,7 +82,7 @@ public final class ShardEngine implements AutoCloseable {
         } catch (IOException | ShardIndex.IndexException e) {
             lock.close();
             throw new StorageFolderException(
-                    "folder " + folder + " cannot be read: " + e.getMessage(), e);
+                    "directory " + folder + " cannot be read: " + e.getMessage(), e);
         } catch (RuntimeException e) {
             lock.close();
             throw e;
@@ -89,22 +90,22 @@ public final class ShardEngine implements AutoCloseable {
     }
 
     /**
-     * Visits the shards that the index of a folder knows, when nothing else of it can be used.
-     *
-     * @throws StorageFolderException when that cannot be read either
-     */
+ * Visits the shards in a directory's index, for a disk that is otherwise unusable.
+ * @throws StorageFolderException if the index is also unreadable
+ */
     public static void readIndex(Path folder, Consumer<ShardId> visitor) {
         try (ShardIndex index = RocksIndex.openReadOnly(folder.resolve("index"))) {
             index.forEach((shard, entry) -> visitor.accept(shard));
         } catch (ShardIndex.IndexException e) {
             throw new StorageFolderException(
-                    "folder " + folder + " cannot be read: " + e.getMessage(), e);
+                    "directory " + folder + " cannot be read: " + e.getMessage(), e);
         }
     }
 
     /**
-     * @param lock closed with the engine
-     */
+ * Recovers the log and starts the engine's threads.
+ * @param lock closed with the engine
+ */
     ShardEngine(
             String name,
             SegmentFiles files,
@@ -119,7 +120,7 @@ public final class ShardEngine implements AutoCloseable {
         this.lock = lock;
         this.listener = listener;
         this.files = files;
-        // What is after the end in the file was reserved by one batch at most.
+        // At most one batch at the end of the log can be torn.
         Recovery.Result found = Recovery.run(files, source, config.batchBytesMax());
         this.index = found.index();
         this.use = found.use();
@@ -150,23 +151,18 @@ public final class ShardEngine implements AutoCloseable {
     }
 
     /**
-     * Stores a shard; completes when it is durable, on one of the engine's threads, which callers
-     * must not block.
-     *
-     * @param payload the whole shard; one reference passes to the engine, which releases it on
-     *     every path, before the future completes
-     * @param blake3 what the payload must hash to
-     * @return fails with {@link ShardException}: CORRUPT when the hash differs, REFUSED when larger
-     *     than allowed or other bytes are stored under this id, BUSY at the queue's limits,
-     *     DISK_FULL, UNAVAILABLE after a disk fault or {@link #close}
-     */
+ * Stores a shard. The future completes when the shard is durable, on an engine thread that callbacks must not block.
+ * @param payload the entire shard; the engine takes one reference and always releases it before the future completes
+ * @param blake3 the expected hash of the payload
+ * @return a future that fails with {@link ShardException}: CORRUPT on a hash mismatch, REFUSED if the shard is too large or different content is stored under this id, BUSY if the queue is full, DISK_FULL, or UNAVAILABLE after a disk failure or {@link #close}
+ */
     public CompletableFuture<Void> put(ShardId id, ByteBuf payload, Bytes blake3) {
         int sizeBytes = payload.readableBytes();
         if (sizeBytes > config.shardSizeBytesMax()
                 || blake3.size() != ShardLimits.HASH_SIZE_BYTES) {
             payload.release();
             return CompletableFuture.failedFuture(
-                    new ShardException(ShardFailure.REFUSED, "shard of " + sizeBytes + " bytes"));
+                    new ShardException(ShardFailure.REFUSED, "invalid size or hash for a shard of " + sizeBytes + " bytes"));
         }
         RecordHeader header =
                 new RecordHeader(RecordKind.SHARD, id, sizeBytes, blake3, clock.millis());
@@ -178,9 +174,8 @@ public final class ShardEngine implements AutoCloseable {
     }
 
     /**
-     * Forgets a shard; completes when that is durable, also when there was none. Fails as {@link
-     * #put} does, except for want of room.
-     */
+ * Deletes a shard. Completes when the deletion is durable or the shard does not exist. Fails like {@link #put}, except that capacity limits do not apply.
+ */
     public CompletableFuture<Void> delete(ShardId id) {
         RecordHeader header = RecordHeader.tombstone(id, clock.millis());
         return submit(
@@ -188,22 +183,24 @@ public final class ShardEngine implements AutoCloseable {
     }
 
     /**
-     * Reads the blocks that cover a range, checked against the checksums stored with them.
-     *
-     * @return the caller releases it
-     * @throws ShardException NOT_FOUND, CORRUPT, REFUSED for a range outside the shard, UNAVAILABLE
-     *     when the disk does not answer or after {@link #close}
-     */
+ * Reads the blocks that cover a range and verifies their stored checksums.
+ * @return the blocks, which the caller must release
+ * @throws ShardException NOT_FOUND, CORRUPT, REFUSED for a range outside the shard, or UNAVAILABLE on an I/O error or after {@link #close}
+ */
     public ShardSlice read(ShardId id, int offset, int lengthBytes) {
         return life.within(() -> reader.read(id, offset, lengthBytes));
     }
 
-    /** What the index says of a shard; the bytes are not looked at. */
+    /**
+ * Returns a shard's size and hash from the index, without reading its data.
+ */
     public Optional<ShardStat> stat(ShardId id) {
         return life.within(() -> index.find(id).map(e -> new ShardStat(e.sizeBytes(), e.blake3())));
     }
 
-    /** Every shard, in key order, as of the call. Holds up {@link #close} until it returns. */
+    /**
+ * Visits a snapshot of all shards in key order. Blocks {@link #close} until it returns.
+ */
     public void forEach(BiConsumer<ShardId, ShardStat> visitor) {
         forEachAfter(
                 Optional.empty(),
@@ -214,9 +211,8 @@ public final class ShardEngine implements AutoCloseable {
     }
 
     /**
-     * Shards behind one (from the first when empty), in key order, until the visitor says false.
-     * Holds up {@link #close} until it returns.
-     */
+ * Visits the shards after the given id (all if empty) in key order, until the visitor returns false. Blocks {@link #close} until it returns.
+ */
     public void forEachAfter(Optional<ShardId> after, BiPredicate<ShardId, ShardStat> visitor) {
         life.within(() -> {
             index.forEachAfter(
@@ -225,7 +221,9 @@ public final class ShardEngine implements AutoCloseable {
         });
     }
 
-    /** Bytes of all segments, those of deleted shards included. */
+    /**
+ * Returns the size of all segments, including deleted shards that are not yet compacted.
+ */
     public long usedBytes() {
         return use.sizeBytes();
     }
@@ -234,7 +232,9 @@ public final class ShardEngine implements AutoCloseable {
         return config.capacityBytes();
     }
 
-    /** Bytes that puts may take before the disk is full; 0 if the file system does not respond. */
+    /**
+ * Returns the bytes available to puts before the disk is full, or 0 if the file system does not respond.
+ */
     public long availableBytes() {
         try {
             return config.availableBytes(log.roomBytes());
@@ -243,7 +243,9 @@ public final class ShardEngine implements AutoCloseable {
         }
     }
 
-    /** Asks the file system; cheap enough for once a second. */
+    /**
+ * Returns the current health. Queries the file system, but is cheap enough to call every second.
+ */
     public EngineHealth health() {
         String lost = lostReason;
         if (lost != null) {
@@ -260,7 +262,7 @@ public final class ShardEngine implements AutoCloseable {
                         EngineHealth.FULL + Math.max(0, room) + " bytes left");
             }
         } catch (IOException e) {
-            return new EngineHealth.Failed("disk does not answer: " + e.getMessage());
+            return new EngineHealth.Failed("disk is not responding: " + e.getMessage());
         }
         String upkeepFault = upkeep.fault();
         return upkeepFault == null
@@ -268,12 +270,16 @@ public final class ShardEngine implements AutoCloseable {
                 : new EngineHealth.Degraded(upkeepFault);
     }
 
-    /** Records that scrubbing found corrupt since the start. */
+    /**
+ * Returns the number of corrupt records found by the scrubber since startup.
+ */
     public long corruptCount() {
         return scrubber.corruptCount();
     }
 
-    /** Figures; the latencies are of the time since the last call. */
+    /**
+ * Returns current statistics. Latencies cover the time since the last call.
+ */
     public EngineReport report() {
         return new EngineReport(
                 config.capacityBytes(),
@@ -291,7 +297,9 @@ public final class ShardEngine implements AutoCloseable {
         return SpacePressure.of(use.chargedBytes(), availableBytes());
     }
 
-    /** Whether nothing on the disk can be read any more, whatever the index says. */
+    /**
+ * Returns whether the disk has become permanently unreadable, regardless of the index contents.
+ */
     public boolean isLost() {
         return lostReason != null;
     }
@@ -305,7 +313,9 @@ public final class ShardEngine implements AutoCloseable {
         upkeep.suspect(segment);
     }
 
-    /** Records taken in and not yet answered, at most {@code queueCountMax}. */
+    /**
+ * Returns the number of accepted records that are not yet completed, at most {@code queueCountMax}.
+ */
     public int queuedCount() {
         return gate.count();
     }
@@ -314,17 +324,23 @@ public final class ShardEngine implements AutoCloseable {
         return config;
     }
 
-    /** Where the log ended when the engine was opened: what {@link #replay} goes up to. */
+    /**
+ * Returns the end of the log when the engine was opened, which is where {@link #replay} stops.
+ */
     public LogPoint openedAt() {
         return openedAt;
     }
 
-    /** The mark last kept by {@link #notePublished}, or one before it after a crash. */
+    /**
+ * Returns the position last saved by {@link #notePublished}, or an earlier one after a crash.
+ */
     public LogPoint published() {
         return life.within(index::published);
     }
 
-    /** Keeps a mark for {@link #published}; not synced, a crash may lose the latest. */
+    /**
+ * Saves the position for {@link #published}. Not synced, so a crash may lose the latest value.
+ */
     public void notePublished(LogPoint upTo) {
         life.within(() -> {
             index.notePublished(upTo);
@@ -333,10 +349,8 @@ public final class ShardEngine implements AutoCloseable {
     }
 
     /**
-     * Visits what the log has between {@code from} and {@link #openedAt} and still counts, in the
-     * order of the log: shards that are still where it says, deletions that are not outdone. Reads
-     * headers only, in the caller's thread.
-     */
+ * Visits the live shard records and tombstones between {@code from} and {@link #openedAt} in log order. Reads only headers, on the calling thread.
+ */
     public void replay(LogPoint from, Consumer<DurableChange> visitor) {
         LogReplay.run(
                 files,
@@ -356,13 +370,15 @@ public final class ShardEngine implements AutoCloseable {
                 });
     }
 
-    /** Refuses new work, finishes what was taken in, lets go of the folder. */
+    /**
+ * Rejects new work, finishes accepted work and unlocks the directory.
+ */
     @Override
     public void close() {
         if (!life.end()) {
             return;
         }
-        // No interrupt may leave threads behind that still use the index.
+        // Retry on interrupt, so that no thread is still using the index when it is closed.
         boolean interrupted = false;
         while (true) {
             try {
@@ -394,7 +410,7 @@ public final class ShardEngine implements AutoCloseable {
         try {
             lock.close();
         } catch (Exception e) {
-            throw new StorageFolderException("lock not released: " + e.getMessage(), e);
+            throw new StorageFolderException("failed to release the directory lock: " + e.getMessage(), e);
         }
     }
 

@@ -8,12 +8,12 @@ import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 
 /**
- * What the segments say, for looking it up. Everything in here follows from them, and is folded
- * from them again when it is lost; a crash may take it back to an earlier {@link #apply}, never to
- * a part of one. Thread-safe; one thread at a time applies.
+ * A lookup index derived entirely from the segments, and rebuilt from them if lost. A crash may roll it back to an earlier {@link #apply}, but never to a partial one. Thread-safe, with one writer at a time.
  */
 interface ShardIndex extends AutoCloseable {
-    /** The index failed: what it holds can no longer be relied on. */
+    /**
+ * Signals that the index failed and its contents can no longer be trusted.
+ */
     final class IndexException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -22,47 +22,68 @@ interface ShardIndex extends AutoCloseable {
         }
     }
 
-    /** A shard's record that no longer counts, and still lies in a segment. */
+    /**
+ * A superseded or deleted shard record that is still in a segment.
+ */
     record Dead(ShardId shard, long segment) {}
 
-    /** Where a shard lies; empty when it was never stored, or deleted. */
+    /**
+ * Returns a shard's entry, or empty if it was never stored or has been deleted.
+ */
     Optional<IndexEntry> find(ShardId shard);
 
-    /** Where the record of a shard's deletion lies, as long as it counts. */
+    /**
+ * Returns the position of the shard's live tombstone, if any.
+ */
     Optional<LogPoint> tombstone(ShardId shard);
 
-    /** Segments that hold dead records of a shard; may name segments that are gone. */
+    /**
+ * Returns the segments with dead records of a shard. May include deleted segments.
+ */
     Set<Long> deadIn(ShardId shard);
 
-    /** Takes over all changes, or none. */
+    /**
+ * Applies the changes atomically.
+ */
     void apply(IndexChanges changes);
 
-    /** From where a later start has to read the log; empty when it knows nothing. */
+    /**
+ * Returns the position from which recovery must replay the log, or empty for a new index.
+ */
     Optional<LogPoint> checkpoint();
 
-    /** Bytes of records that count, for each segment that has or had any. */
+    /**
+ * Returns the live bytes of each segment that has or had live records.
+ */
     Map<Long, Long> liveBytes();
 
-    /** Segments whose files may be removed and perhaps are not yet. */
+    /**
+ * Returns the obsolete segments, whose files may be deleted but might still exist.
+ */
     Set<Long> forgotten();
 
-    /** Up to where the log's records are known to be published; the start when never noted. */
+    /**
+ * Returns the position up to which records are known to be published; initially the start of the log.
+ */
     LogPoint published();
 
     void notePublished(LogPoint upTo);
 
-    /** Where the scrubber goes on; the start when never noted. */
+    /**
+ * Returns the scrubber's cursor; initially the start of the log.
+ */
     LogPoint scrubbed();
 
     void noteScrubbed(LogPoint upTo);
 
     /**
-     * Shards behind one (from the first when empty), in the order of ids, as of the call, until the
-     * visitor says false.
-     */
+ * Visits a snapshot of the shards after the given id (all if empty) in id order, until the visitor returns false.
+ */
     void forEachAfter(Optional<ShardId> after, BiPredicate<ShardId, IndexEntry> visitor);
 
-    /** Every shard that is there, in the order of ids, as of the call. */
+    /**
+ * Visits a snapshot of all shards in id order.
+ */
     default void forEach(BiConsumer<ShardId, IndexEntry> visitor) {
         forEachAfter(
                 Optional.empty(),
@@ -72,10 +93,14 @@ interface ShardIndex extends AutoCloseable {
                 });
     }
 
-    /** Begins to make everything so far durable, and does not wait for it. */
+    /**
+ * Starts flushing all updates to disk without waiting.
+ */
     void startFlush();
 
-    /** Makes everything so far durable. */
+    /**
+ * Blocks until all updates are durable.
+ */
     void flush();
 
     @Override

@@ -7,7 +7,9 @@ import io.cyxcloud.shardstore.protocol.ShardSlice;
 import java.io.IOException;
 import java.util.function.LongConsumer;
 
-/** Reads shards by the index. Thread-safe. */
+/**
+ * Looks up shards in the index and reads them. Thread-safe.
+ */
 final class ShardReader {
     private final SegmentFiles files;
     private final ShardIndex index;
@@ -15,8 +17,9 @@ final class ShardReader {
     private final LatencyWindow latencies = new LatencyWindow();
 
     /**
-     * @param suspect told of a segment that the disk could not read
-     */
+ * Creates a reader.
+ * @param suspect receives each segment on which a read fails with a media error
+ */
     ShardReader(SegmentFiles files, ShardIndex index, LongConsumer suspect) {
         this.files = files;
         this.index = index;
@@ -27,7 +30,9 @@ final class ShardReader {
         return latencies;
     }
 
-    /** As {@link ShardEngine#read}. */
+    /**
+ * Implements {@link ShardEngine#read}.
+ */
     ShardSlice read(ShardId id, int offset, int lengthBytes) {
         long startNanos = System.nanoTime();
         IndexEntry entry = find(id);
@@ -41,7 +46,7 @@ final class ShardReader {
                 if (now.equals(entry)) {
                     throw e;
                 }
-                entry = now; // compaction moved it meanwhile
+                entry = now; // Compaction moved the shard concurrently.
             }
         }
     }
@@ -54,7 +59,7 @@ final class ShardReader {
     private ShardSlice read(ShardId id, IndexEntry entry, int offset, int lengthBytes) {
         if (offset < 0 || lengthBytes < 0 || offset > entry.sizeBytes() - (long) lengthBytes) {
             throw new ShardException(
-                    ShardFailure.REFUSED, "range " + offset + "+" + lengthBytes + " of " + id);
+                    ShardFailure.REFUSED, "invalid range " + offset + "+" + lengthBytes + " of " + id);
         }
         try {
             return RecordReader.read(files, id, entry, offset, lengthBytes);

@@ -1,6 +1,8 @@
 package io.cyxcloud.shardstore.disk;
 
-/** How short of space a disk is, which decides how much garbage is worth a compaction. Pure. */
+/**
+ * How full a disk is, which determines the garbage threshold for compaction. Pure.
+ */
 enum SpacePressure {
     /** At least a tenth of the space is available. */
     NONE(100),
@@ -24,7 +26,9 @@ enum SpacePressure {
         return availableBytes < (usedBytes + availableBytes) / LOW_DIVISOR ? LOW : NONE;
     }
 
-    /** Share of a segment that must be garbage, given the share configured for an idle disk. */
+    /**
+ * Returns the garbage percentage at which a segment is compacted, given the threshold configured for no pressure.
+ */
     int garbagePercentMin(int configuredPercent) {
         return Math.min(configuredPercent, garbagePercentMin);
     }

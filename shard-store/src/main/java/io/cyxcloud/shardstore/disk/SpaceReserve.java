@@ -28,7 +28,9 @@ public final class SpaceReserve {
         this.file = directory.resolve(FILE_NAME);
     }
 
-    /** Allocates {@code sizeBytes}, unless this instance holds them already. */
+    /**
+ * Allocates {@code sizeBytes}, unless this instance has already done so.
+ */
     public synchronized void allocate(long sizeBytes) {
         if (allocated && Files.exists(file)) {
             return;

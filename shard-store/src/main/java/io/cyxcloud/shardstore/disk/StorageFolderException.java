@@ -2,7 +2,9 @@ package io.cyxcloud.shardstore.disk;
 
 import org.jspecify.annotations.Nullable;
 
-/** A node's folder cannot be used; the message is one line for the operator. */
+/**
+ * Signals that a node's data directory cannot be used. The message is one line for the operator.
+ */
 public final class StorageFolderException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -21,12 +23,16 @@ public final class StorageFolderException extends RuntimeException {
         this.refusal = refusal;
     }
 
-    /** The folder is in order, but not this node's to use now. */
+    /**
+ * Returns an exception for a directory that is intact but that this node may not use now.
+ */
     public static StorageFolderException refusal(String message) {
         return new StorageFolderException(message, null, true);
     }
 
-    /** Whether the folder is another's, and not just unreadable. */
+    /**
+ * Returns whether the directory is owned or in use by another node, as opposed to unreadable.
+ */
     public boolean isRefusal() {
         return refusal;
     }

@@ -19,19 +19,17 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Looks at the folder of a disk whose node does not run, and changes nothing. What the segments say
- * is folded anew in memory and compared with what the index says. Used by one thread.
- *
- * <p>Takes some 200 bytes of memory for each record in the segments.
+ * Inspects the data directory of a stopped node without modifying it. Rebuilds the index state in memory from the segments and compares it with the stored index. Not thread-safe.
+ * 
+ * <p>Uses about 200 bytes of memory per record in the segments.
  */
 public final class StoreInspection implements AutoCloseable {
     /**
-     * One disk in figures.
-     *
-     * @param usedBytes of all segments
-     * @param liveBytes of records that count, by the index
-     * @param payloadBytes of all shards
-     */
+ * Statistics of one disk.
+ * @param usedBytes size of all segments
+ * @param liveBytes size of the live records according to the index
+ * @param payloadBytes total payload size of all shards
+ */
     public record Stats(
             int segmentCount,
             long usedBytes,
@@ -40,7 +38,9 @@ public final class StoreInspection implements AutoCloseable {
             long payloadBytes,
             String logEnd) {}
 
-    /** What a shard's record says, and whether its bytes agree. */
+    /**
+ * A shard's record metadata and the result of verifying its data.
+ */
     public record Dump(String place, int sizeBytes, String blake3, String verdict) {}
 
     private record Place(LogPoint at, Optional<IndexEntry> entry) {}
@@ -50,11 +50,12 @@ public final class StoreInspection implements AutoCloseable {
     private final RocksIndex index;
 
     /**
-     * @throws StorageFolderException when it is no such folder, in use, or its index unreadable
-     */
+ * Locks and opens a data directory.
+ * @throws StorageFolderException if it is not a data directory, is in use, or has an unreadable index
+ */
     public StoreInspection(Path folder) {
         if (!Files.isDirectory(folder.resolve("segments"))) {
-            throw new StorageFolderException("folder " + folder + " holds no segments");
+            throw new StorageFolderException("directory " + folder + " holds no segments");
         }
         this.lock = FolderLock.take(folder);
         try {
@@ -63,7 +64,7 @@ public final class StoreInspection implements AutoCloseable {
         } catch (IOException | ShardIndex.IndexException e) {
             lock.close();
             throw new StorageFolderException(
-                    "folder " + folder + " cannot be read: " + e.getMessage(), e);
+                    "directory " + folder + " cannot be read: " + e.getMessage(), e);
         }
     }
 
@@ -83,7 +84,9 @@ public final class StoreInspection implements AutoCloseable {
                 index.checkpoint().orElse(LogPoint.START).toString());
     }
 
-    /** Empty when the index does not know the shard. */
+    /**
+ * Describes a shard, or returns empty if it is not in the index.
+ */
     public Optional<Dump> dump(ShardId shard) {
         return index.find(shard)
                 .map(entry ->
@@ -91,10 +94,12 @@ public final class StoreInspection implements AutoCloseable {
                                 entry.at().toString(),
                                 entry.sizeBytes(),
                                 entry.blake3().toString(),
-                                verdict(shard, entry).orElse("sound")));
+                                verdict(shard, entry).orElse("intact")));
     }
 
-    /** The whole payload, checked; throws {@link ShardException} when it is not sound. */
+    /**
+ * Returns the verified payload. Throws {@link ShardException} if it is corrupt.
+ */
     public ByteBuffer payload(ShardId shard) {
         IndexEntry entry = index.find(shard).orElseThrow();
         ByteBuf blocks = RecordReader.read(files, shard, entry, 0, entry.sizeBytes()).blocks();
@@ -108,13 +113,11 @@ public final class StoreInspection implements AutoCloseable {
     }
 
     /**
-     * Compares index and segments both ways, and reads every shard. What the log has behind the
-     * index's checkpoint is left to the next start, which reads it.
-     *
-     * @param wrong told of each thing that is wrong, one line each
-     * @param note told of what is unusual and does no harm
-     * @return how many things are wrong
-     */
+ * Compares the index with the segments in both directions and verifies every shard. Records after the index's checkpoint are skipped, because the next start replays them.
+ * @param wrong receives one line per inconsistency
+ * @param note receives one line per harmless anomaly
+ * @return the number of inconsistencies
+ */
     public long check(Consumer<String> wrong, Consumer<String> note) throws IOException {
         long[] count = {0};
         Consumer<String> counted =
@@ -125,7 +128,7 @@ public final class StoreInspection implements AutoCloseable {
         Set<ShardId> pending = new HashSet<>();
         Map<ShardId, Place> folded = fold(pending, counted, note);
         if (!pending.isEmpty()) {
-            note.accept(pending.size() + " shards changed behind the index's checkpoint");
+            note.accept(pending.size() + " shards changed after the index's checkpoint");
         }
         Map<Long, Long> live = new HashMap<>();
         index.forEach((shard, entry) -> {
@@ -142,7 +145,7 @@ public final class StoreInspection implements AutoCloseable {
             if (place.getValue().entry.isPresent()) {
                 if (index.find(shard).isEmpty()) {
                     counted.accept(
-                            shard + ": at " + place.getValue().at + ", and not in the index");
+                            shard + ": stored at " + place.getValue().at + " but not in the index");
                 }
             } else {
                 index.tombstone(shard)
@@ -154,7 +157,9 @@ public final class StoreInspection implements AutoCloseable {
         return count[0];
     }
 
-    /** What the segments say of each shard. */
+    /**
+ * Returns the latest record of each shard according to the segments.
+ */
     private Map<ShardId, Place> fold(
             Set<ShardId> pending, Consumer<String> wrong, Consumer<String> note)
             throws IOException {
@@ -187,7 +192,7 @@ public final class StoreInspection implements AutoCloseable {
             }
         }
         if (checkpoint.offset() > files.sizes().getOrDefault(checkpoint.segment(), 0L)) {
-            wrong.accept("the index goes up to " + checkpoint + ", the segments do not");
+            wrong.accept("the index checkpoint " + checkpoint + " is beyond the end of the segments");
         }
         return folded;
     }
@@ -203,15 +208,10 @@ public final class StoreInspection implements AutoCloseable {
             ShardId shard, IndexEntry entry, Map<ShardId, Place> folded, Consumer<String> wrong) {
         Place place = folded.get(shard);
         if (place == null) {
-            wrong.accept(shard + ": in the index at " + entry.at() + ", and in no segment");
+            wrong.accept(shard + ": indexed at " + entry.at() + " but not in any segment");
         } else if (!place.entry.equals(Optional.of(entry))) {
             wrong.accept(
-                    shard
-                            + ": in the index at "
-                            + entry.at()
-                            + ", by the segments "
-                            + (place.entry.isPresent() ? "at " : "deleted at ")
-                            + place.at);
+                    shard + ": indexed at " + entry.at() + " but " + (place.entry.isPresent() ? "stored at " : "deleted at ") + place.at);
         } else {
             verdict(shard, entry).ifPresent(bad -> wrong.accept(shard + ": " + bad));
         }
@@ -224,12 +224,7 @@ public final class StoreInspection implements AutoCloseable {
             long figure = kept.getOrDefault(segment, 0L);
             if (really != figure) {
                 wrong.accept(
-                        "segment "
-                                + segment
-                                + ": "
-                                + figure
-                                + " live bytes kept, really "
-                                + really);
+                        "segment " + segment + ": " + figure + " live bytes recorded, actual " + really);
             }
         }
     }
@@ -249,7 +244,7 @@ public final class StoreInspection implements AutoCloseable {
         try {
             files.close();
         } catch (IOException e) {
-            throw new StorageFolderException("not closed: " + e.getMessage(), e);
+            throw new StorageFolderException("failed to close the segment files: " + e.getMessage(), e);
         } finally {
             lock.close();
         }

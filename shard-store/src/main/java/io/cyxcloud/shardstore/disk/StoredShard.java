@@ -4,12 +4,11 @@ import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ShardId;
 
 /**
- * A shard that is durable.
- *
- * @param sizeBytes payload bytes
- * @param blake3 of the payload, checked
- * @param atMs when the node took it in, Unix ms
- * @param end where the log goes on after its record
+ * A durable shard write.
+ * @param sizeBytes payload size
+ * @param blake3 verified hash of the payload
+ * @param atMs time at which the node accepted the shard, in Unix ms
+ * @param end the log position just after the shard's record
  */
 public record StoredShard(ShardId shard, int sizeBytes, Bytes blake3, long atMs, LogPoint end)
         implements DurableChange {

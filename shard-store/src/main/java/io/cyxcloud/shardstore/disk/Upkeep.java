@@ -10,9 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What an engine does in the background, on one thread: asks the disk whether it is there, looks at
- * segments on which something failed, compacts, scrubs, each to its budget. The thread is never
- * interrupted, because that would close the files it reads.
+ * Runs an engine's background maintenance on one thread: probing the disk, verifying suspect segments, and rate-limited compaction and scrubbing. The thread is never interrupted, because that would close the file channels it is reading.
  */
 final class Upkeep {
     private static final Logger LOG = LoggerFactory.getLogger(Upkeep.class);
@@ -29,14 +27,14 @@ final class Upkeep {
     private final CountDownLatch stopping = new CountDownLatch(1);
     private final Thread thread;
     private volatile @Nullable String fault;
-    // Bytes that may be scrubbed now; may be negative. Touched by the thread only.
+    // Bytes that may be scrubbed now; can be negative. Confined to the maintenance thread.
     private double allowance;
     private long probedNanos = System.nanoTime();
 
     /**
-     * @param space restores the space reserve if it fits, and reports how short of space the disk
-     *     is
-     */
+ * Creates the maintenance thread without starting it.
+ * @param space restores the space reserve if it fits and returns the current space pressure
+ */
     Upkeep(
             String name,
             DiskProbe probe,
@@ -59,18 +57,24 @@ final class Upkeep {
         thread.start();
     }
 
-    /** Has a segment on which an operation failed read as a whole, soon. */
+    /**
+ * Schedules full verification of a segment on which an operation failed.
+ */
     void suspect(long segment) {
         suspects.add(segment);
     }
 
-    /** Why the disk is not as it should be, or null: it is silent, or gives no space back. */
+    /**
+ * Returns the probe or compaction failure that degrades the disk, or null.
+ */
     @Nullable String fault() {
         String silence = probe.silence();
         return silence == null ? fault : silence;
     }
 
-    /** Ends after what is being done. */
+    /**
+ * Stops the thread after its current step.
+ */
     void close() throws InterruptedException {
         stopping.countDown();
         if (thread.getState() != Thread.State.NEW) {
@@ -90,7 +94,7 @@ final class Upkeep {
                 compact();
                 scrub();
             } catch (IOException | RuntimeException e) {
-                LOG.warn("upkeep of {} failed; it goes on", name, e);
+                LOG.warn("background maintenance of {} failed; will retry", name, e);
             }
         }
     }
@@ -109,11 +113,11 @@ final class Upkeep {
         }
         try {
             while (stopping.getCount() > 0 && compactor.step(space.get(), this::paceCompaction)) {
-                // the next one
+                // Continue with the next segment.
             }
         } catch (IOException e) {
             if (!DiskTrouble.isFull(e)) {
-                // A segment that cannot be removed may bring deleted shards back; remove no other.
+                // An undeletable segment could resurrect deleted shards, so stop deleting other segments.
                 fault = "compaction failed: " + e.getMessage();
             }
             throw e;
@@ -144,7 +148,7 @@ final class Upkeep {
         try {
             return stopping.await(waitNanos, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
-            LOG.error("upkeep of {} interrupted", name);
+            LOG.error("background maintenance of {} was interrupted", name);
             return true;
         }
     }

@@ -3,17 +3,13 @@ package io.cyxcloud.shardstore.disk;
 import java.time.Duration;
 
 /**
- * What an engine does in the background.
- *
- * @param garbagePercentMin share of a closed segment that must be garbage before it is compacted, 1
- *     to 100; less is enough when the disk runs full
- * @param compactionBytesPerSecond record bytes copied by compaction
- * @param scrubPeriod in which every record is read and verified once
- * @param scrubBytesPerSecond record bytes verified at most; a period that this does not suffice for
- *     gets longer
- * @param pause between two looks for something to do
- * @param probePeriod in which the disk is asked for something; one that does not answer is unsound,
- *     and lost after six times
+ * Settings for an engine's background maintenance.
+ * @param garbagePercentMin garbage percentage at which a sealed segment is compacted, 1 to 100; lowered automatically when the disk is nearly full
+ * @param compactionBytesPerSecond rate limit for bytes copied by compaction
+ * @param scrubPeriod target time to verify every record once
+ * @param scrubBytesPerSecond rate limit for scrubbing; a pass takes longer than the period if this is too low
+ * @param pause interval between checks for work
+ * @param probePeriod interval between disk probes; one failure degrades the disk and six in a row mark it lost
  */
 public record UpkeepConfig(
         int garbagePercentMin,
@@ -24,29 +20,34 @@ public record UpkeepConfig(
         Duration probePeriod) {
     public UpkeepConfig {
         if (garbagePercentMin < 1 || garbagePercentMin > 100) {
-            throw new IllegalArgumentException("garbagePercentMin " + garbagePercentMin);
+            throw new IllegalArgumentException("garbagePercentMin " + garbagePercentMin + ": expected 1 to 100");
         }
         if (compactionBytesPerSecond < 1 || scrubBytesPerSecond < 1) {
             throw new IllegalArgumentException("bytes per second: expected at least 1");
         }
         if (scrubPeriod.toSeconds() < 1 || pause.toMillis() < 1 || probePeriod.toMillis() < 1) {
             throw new IllegalArgumentException(
-                    "scrubPeriod %s, pause %s, probePeriod %s"
-                            .formatted(scrubPeriod, pause, probePeriod));
+                    "period too short: scrubPeriod %s, pollInterval %s, probePeriod %s".formatted(scrubPeriod, pause, probePeriod));
         }
     }
 
-    /** Half garbage, 64 MiB/s of compaction; everything verified in a week, at most 32 MiB/s. */
+    /**
+ * Returns the defaults: compact at 50% garbage and 64 MiB/s, and scrub weekly at up to 32 MiB/s.
+ */
     public static UpkeepConfig standard() {
         return ofScrubPeriod(Duration.ofDays(7));
     }
 
-    /** The same with another period. */
+    /**
+ * Returns the defaults with the given scrub period.
+ */
     public static UpkeepConfig ofScrubPeriod(Duration scrubPeriod) {
         return of(scrubPeriod, Duration.ofSeconds(5));
     }
 
-    /** The same, with the disk being asked this often whether it is there. */
+    /**
+ * Returns the defaults with the given scrub and probe periods.
+ */
     public static UpkeepConfig of(Duration scrubPeriod, Duration probePeriod) {
         return new UpkeepConfig(
                 50, 64L << 20, scrubPeriod, 32L << 20, Duration.ofSeconds(1), probePeriod);

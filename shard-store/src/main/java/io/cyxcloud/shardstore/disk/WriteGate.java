@@ -5,7 +5,9 @@ import io.cyxcloud.shardstore.protocol.ShardFailure;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Bounds what was taken in and is not yet answered. Thread-safe. */
+/**
+ * Limits the number and size of accepted writes that are not yet completed. Thread-safe.
+ */
 final class WriteGate {
     private static final int BUSY_RETRY_MS = 20;
 
@@ -17,7 +19,9 @@ final class WriteGate {
         this.config = config;
     }
 
-    /** Takes a place, or throws BUSY. */
+    /**
+ * Acquires a queue slot or throws BUSY.
+ */
     void enter(RecordHeader header) {
         long bytesNow = bytes.addAndGet(header.recordBytes());
         int countNow = count.incrementAndGet();

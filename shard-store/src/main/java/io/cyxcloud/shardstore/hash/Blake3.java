@@ -14,31 +14,34 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * BLAKE3 (https://github.com/BLAKE3-team/BLAKE3-specs), as a plain hash, keyed, or deriving keys;
- * on heap and direct buffers alike.
- *
- * <p>The input is a row of chunks of 1 KiB, the leaves of a binary tree whose left subtrees are
- * complete. Whole runs of chunks are given to the {@link ChunkHasher}, which works on many at once;
- * what comes out is merged on a stack that holds one chaining value per complete subtree, so that a
- * stack entry of height h exists exactly where the chunk count has bit h set. A chunk is only
- * hashed once a byte after it is known, because the last one is treated differently.
- *
- * <p>An instance belongs to one thread at a time. The static methods are thread-safe.
+ * BLAKE3 (https://github.com/BLAKE3-team/BLAKE3-specs) in plain, keyed and key derivation modes, for heap and direct buffers.
+ * 
+ * <p>The input is split into 1 KiB chunks, the leaves of a binary tree whose left subtrees are complete. The {@link ChunkHasher} hashes runs of chunks in parallel. Results are merged on a stack with one chaining value per complete subtree, so an entry of height h exists exactly when bit h of the chunk count is set. A chunk is hashed only after a later byte has arrived, because the last chunk is treated differently.
+ * 
+ * <p>Instances are not thread-safe. The static methods are.
  */
 public final class Blake3 {
-    /** The usual digest length. */
+    /**
+ * The default digest length.
+ */
     public static final int DIGEST_BYTES = 32;
 
     /** Length of the key in keyed mode. */
     public static final int KEY_BYTES = 32;
 
-    /** Bound on {@link #digest(int)}: key derivation needs little, and longer asks for a stream. */
+    /**
+ * Limit for {@link #digest(int)}. Key derivation needs little output, and more would call for a streaming API.
+ */
     public static final int OUTPUT_BYTES_MAX = 1 << 20;
 
-    /** Chunks handed over at once: 64 KiB of input, whose chaining values stay in the L1 cache. */
+    /**
+ * Chunks per hasher call: 64 KiB of input, whose chaining values fit in the L1 cache.
+ */
     static final int RUN_CHUNKS_MAX = 64;
 
-    /** 2^54 chunks of 2^10 bytes are all that the 64-bit byte count allows. */
+    /**
+ * A 64-bit byte count allows at most 2^54 chunks of 2^10 bytes.
+ */
     private static final int STACK_DEPTH_MAX = 54;
 
     private final ChunkHasher hasher;
@@ -51,7 +54,9 @@ public final class Blake3 {
     private int tailBytes;
     private long chunkCount;
 
-    /** The plain hash. */
+    /**
+ * Creates an unkeyed hasher.
+ */
     public Blake3() {
         this(ChunkHasher.FASTEST, Compression.IV.clone(), 0);
     }
@@ -62,16 +67,17 @@ public final class Blake3 {
         this.modeFlags = modeFlags;
     }
 
-    /** The keyed hash: a message authentication code under a key of {@link #KEY_BYTES}. */
+    /**
+ * Returns a keyed hasher (a MAC) for a key of {@link #KEY_BYTES} bytes.
+ */
     public static Blake3 keyed(Bytes key) {
         return new Blake3(ChunkHasher.FASTEST, keyWords(key), Compression.KEYED_HASH);
     }
 
     /**
-     * Derives a key from the key material that is fed in.
-     *
-     * @param context hard-coded, globally unique, saying what the derived key is for
-     */
+ * Returns a hasher that derives a key from the key material passed to it.
+ * @param context a hard-coded, globally unique string that describes the key's purpose
+ */
     public static Blake3 derivingKey(String context) {
         return derivingKey(ChunkHasher.FASTEST, context);
     }
@@ -83,7 +89,9 @@ public final class Blake3 {
         return new Blake3(hasher, keyWords(contextHash.digest()), Compression.DERIVE_KEY_MATERIAL);
     }
 
-    /** The digest of the bytes between position and limit; the position is left alone. */
+    /**
+ * Hashes the remaining bytes without changing the buffer's position.
+ */
     public static Bytes hash(ByteBuffer data) {
         return hash(MemorySegment.ofBuffer(data));
     }
@@ -99,22 +107,24 @@ public final class Blake3 {
     }
 
     /**
-     * The digests of inputs that are all of the same size, such as the shards of a stripe: small
-     * ones are hashed side by side, which is many times faster than one after the other.
-     *
-     * @throws IllegalArgumentException when sizes differ
-     */
+ * Hashes equally sized inputs, such as the shards of a stripe. Small inputs are hashed in parallel SIMD lanes, which is many times faster than hashing them sequentially.
+ * @throws IllegalArgumentException if the sizes differ
+ */
     public static List<Bytes> hashAll(List<MemorySegment> inputs) {
         return new EqualInputs(inputs).digests();
     }
 
-    /** Takes in the bytes between position and limit; the position moves to the limit. */
+    /**
+ * Adds the remaining bytes to the hash and advances the position to the limit.
+ */
     public void update(ByteBuffer data) {
         update(MemorySegment.ofBuffer(data));
         data.position(data.limit());
     }
 
-    /** Takes in the whole segment. */
+    /**
+ * Adds the entire segment to the hash.
+ */
     public void update(MemorySegment data) {
         long size = data.byteSize();
         long offset = 0;
@@ -127,7 +137,7 @@ public final class Blake3 {
             tailBytes = 0;
         }
         while (size - offset > CHUNK_BYTES) {
-            // At least one byte stays behind: the last chunk must wait for what follows it.
+            // Hold back at least one byte, because the last chunk is finalized differently.
             int chunks = (int) Math.min(RUN_CHUNKS_MAX, (size - offset - 1) / CHUNK_BYTES);
             hashRun(data, offset, chunks);
             offset += (long) chunks * CHUNK_BYTES;
@@ -135,15 +145,19 @@ public final class Blake3 {
         fillTail(data, offset);
     }
 
-    /** The digest of everything taken in so far; more may follow. */
+    /**
+ * Returns the digest of the input so far. Further updates are allowed.
+ */
     public Bytes digest() {
         return digest(DIGEST_BYTES);
     }
 
-    /** The first bytes of the extended output; a shorter output is a prefix of a longer one. */
+    /**
+ * Returns the first bytes of the extended output. A shorter output is a prefix of a longer one.
+ */
     public Bytes digest(int lengthBytes) {
         if (lengthBytes < 0 || lengthBytes > OUTPUT_BYTES_MAX) {
-            throw new IllegalArgumentException("output of " + lengthBytes + " bytes");
+            throw new IllegalArgumentException("invalid output length: " + lengthBytes + " bytes");
         }
         return new RootOutput().bytes(lengthBytes);
     }
@@ -186,14 +200,16 @@ public final class Blake3 {
 
     static int[] keyWords(Bytes key) {
         if (key.size() != KEY_BYTES) {
-            throw new IllegalArgumentException("key of " + key.size() + " bytes");
+            throw new IllegalArgumentException("invalid key length: " + key.size() + " bytes");
         }
         int[] words = new int[CV_WORDS];
         key.toBuffer().order(ByteOrder.LITTLE_ENDIAN).asIntBuffer().get(words);
         return words;
     }
 
-    /** The last compression, repeated with a counter for as much output as wanted. */
+    /**
+ * The root compression, repeated with an increasing counter to produce extended output.
+ */
     private final class RootOutput {
         private final int[] cv = key.clone();
         private final int[] block = new int[Compression.BLOCK_WORDS];
@@ -207,7 +223,9 @@ public final class Blake3 {
             }
         }
 
-        /** Everything of the last chunk but its last block. */
+        /**
+ * Compresses all blocks of the last chunk except the final one.
+ */
         private void absorbTail() {
             int blocks = Math.max(1, Math.ceilDiv(tailBytes, Compression.BLOCK_BYTES));
             flags = modeFlags | CHUNK_START;

@@ -4,14 +4,17 @@ import java.lang.foreign.MemorySegment;
 import java.nio.ByteOrder;
 
 /**
- * Hashes runs of whole chunks and of parent nodes; implementations differ in speed only.
- * Thread-safe.
+ * Hashes runs of full chunks and parent nodes. Implementations differ only in speed. Thread-safe.
  */
 interface ChunkHasher {
-    /** Whether {@link VectorChunkHasher} works here; its class is not to be loaded otherwise. */
+    /**
+ * Whether {@link VectorChunkHasher} is supported. If not, that class must not be loaded.
+ */
     boolean VECTORS = vectors();
 
-    /** The best that this machine can do. */
+    /**
+ * The fastest implementation available on this machine.
+ */
     ChunkHasher FASTEST = VECTORS ? new VectorChunkHasher() : new ScalarChunkHasher();
 
     private static boolean vectors() {
@@ -21,13 +24,12 @@ interface ChunkHasher {
     }
 
     /**
-     * Chaining values of {@code count} whole chunks of 1 KiB of each input, none of them a root.
-     *
-     * @param offset of the first one in every input
-     * @param firstCounter its number
-     * @param out receives eight words a chunk, from {@code at} on
-     * @param stride words from an input's first chaining value to the next input's
-     */
+ * Computes the chaining values of {@code count} full, non-root 1 KiB chunks of each input.
+ * @param offset byte offset of the first chunk in every input
+ * @param firstCounter index of the first chunk
+ * @param out receives eight words per chunk, starting at {@code at}
+ * @param stride distance in words between the first chaining values of consecutive inputs
+ */
     void chunks(
             MemorySegment[] inputs,
             long offset,
@@ -40,14 +42,12 @@ interface ChunkHasher {
             int stride);
 
     /**
-     * Chaining values of the same piece of several inputs: at most a chunk, and less only where an
-     * input ends.
-     *
-     * @param bytes 0 to 1,024 from {@code offset} of every input
-     * @param counter number of the chunk
-     * @param endFlags of the last block, beside those that it always has
-     * @param out receives eight words an input, from {@code at} on, {@code stride} words apart
-     */
+ * Computes the chaining value of the same chunk in several inputs. The chunk may be short only at the end of the input.
+ * @param bytes chunk length, 0 to 1,024, starting at {@code offset} in every input
+ * @param counter index of the chunk
+ * @param endFlags additional flags for the last block
+ * @param out receives eight words per input, starting at {@code at} and {@code stride} words apart
+ */
     void pieces(
             MemorySegment[] inputs,
             long offset,
@@ -61,11 +61,9 @@ interface ChunkHasher {
             int stride);
 
     /**
-     * Replaces pairs of chaining values by their parents', in place, in each of several rows: the
-     * first {@code 2 * count} of a row by {@code count}.
-     *
-     * @param at first word of the first row
-     * @param stride words from a row to the next
-     */
+ * Replaces the first {@code 2 * count} chaining values of each row in place with their {@code count} parents.
+ * @param at index of the first word of the first row
+ * @param stride distance in words between rows
+ */
     void parents(int[] cvs, int at, int count, int rows, int stride, int[] key, int modeFlags);
 }

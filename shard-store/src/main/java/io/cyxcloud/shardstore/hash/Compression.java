@@ -4,13 +4,17 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
-/** BLAKE3's compression function on plain integers, and the constants of the algorithm. */
+/**
+ * The scalar BLAKE3 compression function and the algorithm's constants.
+ */
 final class Compression {
     static final int CHUNK_BYTES = 1024;
     static final int BLOCK_BYTES = 64;
     static final int BLOCK_WORDS = 16;
 
-    /** Words of a chaining value. */
+    /**
+ * Number of words in a chaining value.
+ */
     static final int CV_WORDS = 8;
 
     private static final int ROUNDS = 7;
@@ -37,20 +41,28 @@ final class Compression {
         0x5BE0CD19
     };
 
-    /** Where the words of a block go from one round to the next. */
+    /**
+ * The message word permutation applied between rounds.
+ */
     private static final int[] PERMUTATION = {2, 6, 3, 10, 7, 0, 4, 13, 1, 11, 12, 5, 9, 14, 15, 8};
 
-    /** Sixteen message word indexes a round, one round after the other. */
+    /**
+ * The sixteen message word indexes of each round, concatenated.
+ */
     static final int[] SCHEDULE = schedule();
 
     private Compression() {}
 
-    /** Compresses one block into the chaining value that stands at {@code cv[at..]}. */
+    /**
+ * Compresses one block into the chaining value at {@code cv[at..]}.
+ */
     static void compress(int[] cv, int at, int[] block, long counter, int blockBytes, int flags) {
         compress(cv, at, block, counter, blockBytes, flags, cv, at, null);
     }
 
-    /** All sixteen words of output, for the root. */
+    /**
+ * Produces all sixteen output words of the root compression.
+ */
     static void expand(int[] cv, int[] block, long counter, int blockBytes, int flags, int[] out) {
         int[] low = new int[CV_WORDS];
         int[] high = new int[CV_WORDS];
@@ -59,7 +71,9 @@ final class Compression {
         System.arraycopy(high, 0, out, CV_WORDS, CV_WORDS);
     }
 
-    /** Replaces the first of two chaining values at {@code cvs[at..]} by that of their parent. */
+    /**
+ * Replaces the first of the two chaining values at {@code cvs[at..]} with their parent's.
+ */
     static void parent(int[] cvs, int at, int[] key, int modeFlags) {
         int[] block = new int[BLOCK_WORDS];
         System.arraycopy(cvs, at, block, 0, BLOCK_WORDS);
@@ -67,7 +81,9 @@ final class Compression {
         compress(cvs, at, block, 0, BLOCK_BYTES, modeFlags | PARENT);
     }
 
-    /** The state is sixteen local variables, which stay in registers where an array would not. */
+    /**
+ * Keeps the state in sixteen locals, which stay in registers, unlike an array.
+ */
     private static void compress(
             int[] cv,
             int at,

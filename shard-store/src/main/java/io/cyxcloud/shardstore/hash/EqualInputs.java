@@ -13,23 +13,27 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.stream.IntStream;
 
 /**
- * Hashes inputs of one size together, such as the shards of a stripe, so that the lanes are filled
- * by all of them. The trees are of one shape and are reduced level by level, in pairs; who has no
- * partner moves up as it is, which gives the tree of the specification.
- *
+ * Hashes equally sized inputs, such as the shards of a stripe, together so that they fill the SIMD
+ * lanes. All trees have the same shape and are reduced pairwise, level by level. An unpaired node
+ * moves up unchanged, which yields the tree in the specification.
+ * 
  * <pre>
  * cvs: | input 0: chunk 0 | chunk 1 | ... | input 1: chunk 0 | ...
  * </pre>
- *
- * <p>{@link #advance} takes in what has become known of every input while it is still in the cache.
+ * 
+ * <p>{@link #advance} hashes the completed prefix of every input while it is still in the cache.
  * Inputs of more than {@link #CHUNKS_MAX} chunks fill the lanes on their own and are hashed at the
- * end. For one thread.
+ * end. Not thread-safe.
  */
 public final class EqualInputs {
-    /** Bounds the chaining values held at once, to 32 KiB an input. */
+    /**
+ * Limits the buffered chaining values to 32 KiB per input.
+ */
     static final int CHUNKS_MAX = 1024;
 
-    /** Chaining values of larger groups of inputs are left to the garbage collector. */
+    /**
+ * Larger chaining value arrays are not pooled.
+ */
     private static final int KEPT_WORDS_MAX = 1 << 18;
 
     private static final ArrayBlockingQueue<int[]> KEPT = new ArrayBlockingQueue<>(8);
@@ -43,8 +47,9 @@ public final class EqualInputs {
     private int done;
 
     /**
-     * @throws IllegalArgumentException when sizes differ
-     */
+ * Creates a batch.
+ * @throws IllegalArgumentException if the input sizes differ
+ */
     public EqualInputs(List<MemorySegment> inputs) {
         this(inputs, ChunkHasher.FASTEST);
     }
@@ -56,7 +61,7 @@ public final class EqualInputs {
         for (MemorySegment input : inputs) {
             if (input.byteSize() != size) {
                 throw new IllegalArgumentException(
-                        "an input of " + input.byteSize() + " bytes among those of " + size);
+                        "input sizes differ: " + input.byteSize() + " and " + size + " bytes");
             }
         }
         boolean together = size <= (long) CHUNKS_MAX * CHUNK_BYTES;
@@ -69,9 +74,11 @@ public final class EqualInputs {
         return kept != null && kept.length >= count ? kept : new int[count];
     }
 
-    /** The bytes before the offset are final in all inputs. */
+    /**
+ * Hashes the full chunks before {@code offset}, which must be final in all inputs.
+ */
     public void advance(long offset) {
-        // the last chunk is different: it may be short, or the root
+        // Skip the last chunk, which may be short or the root.
         int upTo = (int) Math.min(chunks - 1, offset / CHUNK_BYTES);
         if (upTo > done) {
             hasher.chunks(
@@ -88,7 +95,9 @@ public final class EqualInputs {
         }
     }
 
-    /** The digest of each input, all of whose bytes are final. To be called once. */
+    /**
+ * Returns the digest of each input. Call once, after all bytes are final.
+ */
     public List<Bytes> digests() {
         List<Bytes> digests = finish();
         if (cvs.length <= KEPT_WORDS_MAX) {
@@ -125,7 +134,9 @@ public final class EqualInputs {
                 .toList();
     }
 
-    /** Halves the nodes of every input, in place; one without a partner moves up. */
+    /**
+ * Reduces one tree level of every input in place. An unpaired node moves up unchanged.
+ */
     private void reduce(int width) {
         int half = width / 2;
         int stride = chunks * CV_WORDS;

@@ -11,15 +11,9 @@ import static jdk.incubator.vector.VectorOperators.XOR;
 import jdk.incubator.vector.IntVector;
 
 /**
- * BLAKE3's compression function on as many blocks as an integer vector has lanes: word w of every
- * lane's block stands in one vector. On absolute addresses of {@link LaneScratch}.
- *
- * <p>The message stays in memory, from which each word is an operand of the addition that uses it:
- * sixteen words of state and sixteen of message would fill all registers there are (kept in
- * registers and permuted there it is 12 % slower), and it is added first, while the last round's
- * result is still on its way. The rounds are a loop over a table of offsets, because seven rounds
- * written out are more than the compiler will inline, and the vectors that cross a call are boxed:
- * a hundred times slower.
+ * The BLAKE3 compression function with one block per SIMD lane: each vector holds the same word of every block. Operates on absolute addresses in {@link LaneScratch}.
+ * 
+ * <p>Message words are used as memory operands, because sixteen state and sixteen message vectors would occupy every register (keeping and permuting the message in registers is 12% slower). The message word is added first, to overlap with the previous round's latency. The rounds loop over an offset table because seven unrolled rounds exceed the JIT's inlining limit, and vectors that cross a call are boxed, which is a hundred times slower.
  */
 final class LaneCompression {
     private static final int[] OFFSETS = offsets();
@@ -27,12 +21,11 @@ final class LaneCompression {
     private LaneCompression() {}
 
     /**
-     * Compresses the message, a block in every lane, into the chaining values.
-     *
-     * @param message sixteen vectors
-     * @param cv eight vectors, both input and output
-     * @param counters two vectors, the low and the high word of every lane's counter
-     */
+ * Compresses one message block per lane into the chaining values.
+ * @param message address of sixteen vectors
+ * @param cv address of eight vectors, used as input and output
+ * @param counters address of two vectors with the low and high words of each lane's counter
+ */
     static void compress(long message, long cv, long counters, int blockBytes, int flags) {
         IntVector v0 = IntVector.fromMemorySegment(S, ALL, cv + 0L * VECTOR_BYTES, LE);
         IntVector v1 = IntVector.fromMemorySegment(S, ALL, cv + 1L * VECTOR_BYTES, LE);

@@ -14,15 +14,15 @@ import jdk.incubator.vector.IntVector;
 import jdk.incubator.vector.VectorSpecies;
 
 /**
- * What the lanes work on, outside the heap so that every vector is on a cache line of its own:
- *
+ * Scratch memory for the SIMD hasher, off-heap so that vectors are aligned to cache lines:
+ * 
  * <pre>
- * | message, 16 vectors | chaining values, 8 | counters, 2 | addresses of lanes | 1 KiB a lane |
- * | addresses of the vectors from the first chaining value on, 16 |
+ * | message, 16 vectors | chaining values, 8 | counters, 2 | lane addresses | 1 KiB per lane |
+ * | addresses of the 16 vectors that start at the first chaining value |
  * </pre>
- *
- * Used by one thread between {@link #borrow} and {@link #giveBack}. A few are kept, because making
- * one costs as much as hashing 4 KiB.
+ * 
+ * Confined to one thread between {@link #borrow} and {@link #giveBack}. Instances are pooled because
+ * allocating one costs as much as hashing 4 KiB.
  */
 final class LaneScratch {
     static final VectorSpecies<Integer> S = IntVector.SPECIES_PREFERRED;
@@ -33,12 +33,14 @@ final class LaneScratch {
     static final ValueLayout.OfLong ADDRESS = ValueLayout.JAVA_LONG;
 
     /**
-     * All memory outside the heap, by address: no kind, scope or size to check in the inner loop.
-     */
-    @SuppressWarnings("restricted") // JVM flags allow it, and without them this class is not used
+ * Spans all native memory, so the inner loop needs no kind, scope or bounds checks.
+ */
+    @SuppressWarnings("restricted") // This class is used only when the JVM enables native access.
     static final MemorySegment ALL = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
 
-    /** Beyond this many threads that hash at once, each makes its own: 20 KiB. */
+    /**
+ * Additional concurrent threads allocate their own scratch memory, 20 KiB each.
+ */
     private static final int KEPT_MAX = 64;
 
     private static final int ALIGNMENT_BYTES = 64;
@@ -85,14 +87,16 @@ final class LaneScratch {
         return memory.address() + SOURCES_AT;
     }
 
-    /** 1 KiB for every lane that must be read from elsewhere than where its bytes are. */
+    /**
+ * Returns the staging area, 1 KiB per lane, for input that cannot be read in place.
+ */
     MemorySegment stage() {
         return stage;
     }
 
     /**
-     * Puts a block behind those of the lanes before; a copy of memory takes three times as long.
-     */
+ * Stages a lane's block after those of the preceding lanes. A plain memory copy is three times slower.
+ */
     void stageBlock(int lane, int[] words, int from) {
         long to = memory.address() + STAGE_AT + (long) lane * BLOCK_BYTES;
         for (int word = 0; word < BLOCK_WORDS; word += LANES) {
@@ -104,14 +108,18 @@ final class LaneScratch {
         memory.set(ADDRESS, SOURCES_AT + 8L * lane, address);
     }
 
-    /** Lanes at equal distances. */
+    /**
+ * Sets evenly spaced source addresses for all lanes.
+ */
     void setSources(long first, long distance) {
         for (int lane = 0; lane < LANES; lane++) {
             setSource(lane, first + lane * distance);
         }
     }
 
-    /** One counter for all lanes. */
+    /**
+ * Sets the same counter in all lanes.
+ */
     void setCounters(long counter) {
         for (int lane = 0; lane < LANES; lane++) {
             setCounter(lane, counter);
@@ -124,7 +132,9 @@ final class LaneScratch {
         memory.set(ValueLayout.JAVA_INT, at + VECTOR_BYTES, (int) (counter >>> 32));
     }
 
-    /** Lanes beyond the ones used read what can be read. */
+    /**
+ * Points unused lanes at the first lane's source so that they read valid memory.
+ */
     void repeatFirstSource(int used) {
         for (int lane = used; lane < LANES; lane++) {
             setSource(lane, memory.get(ADDRESS, SOURCES_AT));
@@ -138,7 +148,9 @@ final class LaneScratch {
         }
     }
 
-    /** The first lanes' chaining values, to where each is wanted. The message is gone after it. */
+    /**
+ * Copies the chaining values of the first lanes to their target indexes. Overwrites the message.
+ */
     void copyChainingValues(int lanes, int[] out, int[] targets) {
         if (LANES < CV_WORDS) {
             for (int lane = 0; lane < lanes; lane++) {
@@ -146,7 +158,7 @@ final class LaneScratch {
             }
             return;
         }
-        // rows of chaining values become columns; what else becomes one is not looked at
+        // Transpose the chaining values. The extra rows are ignored.
         LaneTranspose.read(memory.address() + VECTORS_AT, 0, message());
         for (int lane = 0; lane < lanes; lane++) {
             IntVector.fromMemorySegment(CV, ALL, message() + (long) lane * VECTOR_BYTES, LE)

@@ -13,17 +13,12 @@ import java.util.stream.IntStream;
 import jdk.incubator.vector.IntVector;
 
 /**
- * Turns a block of every lane into message vectors: transposes a square matrix of words, as many
- * rows as a vector has lanes. Rows that are half the size apart swap halves, then rows a quarter
- * apart swap quarters within each half, and so on.
- *
- * <p>Of sixteen rows, four stay in registers for two swaps. All sixteen in registers for all four
- * swaps would be a fifth faster, but make a method that the first compiler gives up on ("out of
- * virtual registers"), after which the second never gets to see it.
+ * Converts one block per lane into message vectors by transposing a square word matrix with one row per lane. Rows half the matrix apart swap halves, then rows a quarter apart swap quarters within each half, and so on.
+ * 
+ * <p>With sixteen rows, four at a time stay in registers for two swaps. Keeping all sixteen for all four swaps would be a fifth faster, but C1 bails out on that method ("out of virtual registers") and C2 then never compiles it.
  */
 final class LaneTranspose {
-    // constants of their own, and no arrays of them: what an array holds is looked up each time,
-    // which takes as long as the transposition
+    // These are separate constants because loading them from an array takes as long as the transposition.
     private static final IntVector UPPER_8 = upper(8);
     private static final IntVector LOWER_8 = lower(8);
     private static final IntVector UPPER_4 = upper(4);
@@ -35,7 +30,9 @@ final class LaneTranspose {
 
     private LaneTranspose() {}
 
-    /** What the upper row of a pair becomes: lanes of (upper, lower) counted through. */
+    /**
+ * Returns the shuffle indexes, into the concatenation (upper, lower), that produce the new upper row.
+ */
     private static IntVector upper(int distance) {
         return indexes(j -> (j & distance) == 0 ? j : LANES + j - distance);
     }
@@ -51,12 +48,11 @@ final class LaneTranspose {
     }
 
     /**
-     * Reads 64 bytes of every lane.
-     *
-     * @param sources the lanes' addresses, eight bytes each
-     * @param offset where in each lane
-     * @param message receives sixteen vectors
-     */
+ * Reads and transposes 64 bytes from every lane.
+ * @param sources address of the lanes' source addresses, eight bytes each
+ * @param offset byte offset in each lane
+ * @param message address that receives sixteen vectors
+ */
     static void read(long sources, long offset, long message) {
         if (LANES == BLOCK_WORDS) {
             readSixteen(sources, offset, message);
@@ -100,7 +96,9 @@ final class LaneTranspose {
         }
     }
 
-    /** Two swaps at a time, four rows in registers; sixteen would fit, but see above. */
+    /**
+ * Performs two swaps at a time on four rows. The class comment explains why not on all sixteen.
+ */
     private static void readSixteen(long sources, long offset, long message) {
         swapOuter(sources, offset, message);
         swapInner(message);

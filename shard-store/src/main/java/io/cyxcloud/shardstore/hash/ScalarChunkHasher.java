@@ -8,7 +8,9 @@ import static io.cyxcloud.shardstore.hash.Compression.CV_WORDS;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
-/** One chunk after the other, with plain integers. Thread-safe. */
+/**
+ * Hashes chunks one at a time with scalar arithmetic. Thread-safe.
+ */
 final class ScalarChunkHasher implements ChunkHasher {
     @Override
     public void chunks(

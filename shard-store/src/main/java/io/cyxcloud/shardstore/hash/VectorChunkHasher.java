@@ -9,17 +9,19 @@ import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;
 
 /**
- * As many chunks, or parent nodes, at once as an integer vector has lanes. Bytes outside the heap
- * are read where they are, those on the heap through scratch. For little-endian machines.
- * Thread-safe.
+ * Hashes one chunk or parent node per SIMD lane. Off-heap input is read in place, and heap input is copied to scratch memory. Requires a little-endian machine. Thread-safe.
  */
 final class VectorChunkHasher implements ChunkHasher {
-    /** One is faster with plain integers. */
+    /**
+ * Scalar code is faster for a single lane.
+ */
     private static final int LANES_USED_MIN = 2;
 
     private final ScalarChunkHasher scalar = new ScalarChunkHasher();
 
-    /** Lanes go on from one input to the next, so that all but the last few are full. */
+    /**
+ * Fills lanes across input boundaries, so only the last batch can be partial.
+ */
     @Override
     public void chunks(
             MemorySegment[] inputs,
@@ -109,7 +111,9 @@ final class VectorChunkHasher implements ChunkHasher {
         }
     }
 
-    /** Where a lane reads: in place what is outside the heap and ends with a block. */
+    /**
+ * Returns a lane's source address. Off-heap input that ends on a block boundary is read in place; other input is staged.
+ */
     private static long source(
             LaneScratch scratch, int lane, MemorySegment input, long offset, int bytes) {
         if (input.isNative() && bytes > 0 && bytes % BLOCK_BYTES == 0) {
@@ -122,7 +126,9 @@ final class VectorChunkHasher implements ChunkHasher {
         return piece.address();
     }
 
-    /** Up to a chunk in every lane. */
+    /**
+ * Compresses up to one chunk in every lane.
+ */
     private static void compress(LaneScratch scratch, int bytes, int modeFlags, int endFlags) {
         int flags = modeFlags | Compression.CHUNK_START;
         int from = 0;
@@ -139,7 +145,9 @@ final class VectorChunkHasher implements ChunkHasher {
                 scratch.message(), scratch.cv(), scratch.counters(), blockBytes, flags);
     }
 
-    /** Lanes go on from one row to the next; what they write stands before what is still read. */
+    /**
+ * Fills lanes across rows. Updating in place is safe because every write precedes the unread input.
+ */
     @Override
     public void parents(
             int[] cvs, int at, int count, int rows, int stride, int[] key, int modeFlags) {
@@ -182,7 +190,7 @@ final class VectorChunkHasher implements ChunkHasher {
 
     private static void requireAccess(MemorySegment segment) {
         if (!segment.scope().isAlive() || !segment.isAccessibleBy(Thread.currentThread())) {
-            throw new IllegalStateException("memory is closed or another thread's");
+            throw new IllegalStateException("memory segment is closed or confined to another thread");
         }
     }
 }

@@ -1,14 +1,12 @@
 package io.cyxcloud.shardstore.inventory;
 
 /**
- * Metadata knows hardly anything of what is on the disks: this is another cluster's log, or one
- * that was lost and is not whole yet. Telling it the shards it does not know would have them
- * deleted one day.
+ * Signals that the metadata knows few of the shards on the disks. The event log either belongs to another cluster or is not yet fully restored. Publishing the unknown shards to it would eventually get them deleted.
  */
 final class ForeignLogException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     ForeignLogException(long strangers, long onDisk) {
-        super("metadata knows nothing of " + strangers + " of " + onDisk + " shards on the disks");
+        super("metadata has no record of " + strangers + " of " + onDisk + " shards on the disks");
     }
 }

@@ -17,18 +17,23 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** What metadata says of the shards of one node: all of them in order, or one. Thread-safe. */
+/**
+ * Reads the metadata's records of one node's shards, individually or as a sorted scan. Thread-safe.
+ */
 public final class KnownShards {
-    /** Asks metadata about the node. Blocking; sees all that the node said before. */
+    /**
+ * Queries the metadata about the node. Calls block and reflect all events that the node published earlier.
+ */
     public interface Source {
-        /** Partitions of chunks. */
+        /**
+ * Returns the number of chunk partitions.
+ */
         int partitions();
 
         /**
-         * A page of a partition, in {@link ShardRange#ORDER}.
-         *
-         * @param from the first chunk to look at; null: the very first
-         */
+ * Returns one page of a partition in {@link ShardRange#ORDER}.
+ * @param from the first chunk to include, or null to start at the beginning
+ */
         HeldShardsAnswer held(int partition, @Nullable ChunkId from, int chunksMax);
     }
 
@@ -40,7 +45,9 @@ public final class KnownShards {
         this.source = source;
     }
 
-    /** What is said of one shard. */
+    /**
+ * Returns the metadata's record of one shard, if any.
+ */
     public Optional<HeldShard> find(ShardId shard) {
         ChunkId chunk = shard.chunk();
         int partition =
@@ -50,7 +57,9 @@ public final class KnownShards {
                 .findFirst();
     }
 
-    /** All, in {@link ShardRange#ORDER}; holds a page a partition. For one thread. */
+    /**
+ * Iterates over all shards in {@link ShardRange#ORDER}, buffering one page per partition. The iterator is not thread-safe.
+ */
     public Iterator<HeldShard> all() {
         List<Pages> partitions = new ArrayList<>();
         for (int i = 0; i < source.partitions(); i++) {

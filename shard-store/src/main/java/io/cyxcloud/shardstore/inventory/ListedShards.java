@@ -8,9 +8,13 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Queue;
 
-/** A range of a node's inventory, read page by page; holds one page. For one thread. */
+/**
+ * Iterates over a range of a node's inventory, buffering one page at a time. Not thread-safe.
+ */
 public final class ListedShards implements Iterator<ShardPage.Entry> {
-    /** Reads a page: of this process's disks, or over the network. */
+    /**
+ * Reads one page, from local disks or over the network.
+ */
     @FunctionalInterface
     public interface Pages {
         ShardPage list(ShardRange range, int countMax);

@@ -7,16 +7,21 @@ import io.cyxcloud.shardstore.protocol.ShardStat;
 import java.util.Optional;
 
 /**
- * What lies on a node's disks, as the node itself sees it. Blocking, thread-safe; fails with {@link
- * io.cyxcloud.shardstore.protocol.ShardException} when a disk does not answer.
+ * A node's view of the shards on its own disks. Blocking and thread-safe. Methods throw {@link io.cyxcloud.shardstore.protocol.ShardException} if a disk does not respond.
  */
 public interface LocalShards {
-    /** The next shards of a range, in order. */
+    /**
+ * Returns the first page of shards in a range, in order.
+ */
     ShardPage list(ShardRange range, int countMax);
 
-    /** Size and hash of a shard that is there. */
+    /**
+ * Returns a shard's size and hash, or empty if it is not stored.
+ */
     Optional<ShardStat> stat(ShardId shard);
 
-    /** Reads all of a shard: CORRUPT when it differs from its checksums or its hash, NOT_FOUND. */
+    /**
+ * Reads and verifies an entire shard. Throws CORRUPT on a checksum or hash mismatch and NOT_FOUND if it is absent.
+ */
     ShardStat verify(ShardId shard);
 }

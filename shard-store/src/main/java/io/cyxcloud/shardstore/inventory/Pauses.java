@@ -2,13 +2,19 @@ package io.cyxcloud.shardstore.inventory;
 
 import java.time.Duration;
 
-/** How a round waits. */
+/**
+ * Provides stoppable waits for a reconciliation round.
+ */
 @FunctionalInterface
 interface Pauses {
-    /** Waits; throws {@link StoppedException} when the node stops. */
+    /**
+ * Waits for the given time. Throws {@link StoppedException} if the node is stopping.
+ */
     void await(Duration pause);
 
-    /** The node stops. */
+    /**
+ * Signals that the node is stopping.
+ */
     final class StoppedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }

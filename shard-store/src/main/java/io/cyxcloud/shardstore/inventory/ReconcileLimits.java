@@ -3,13 +3,11 @@ package io.cyxcloud.shardstore.inventory;
 import java.time.Duration;
 
 /**
- * How a node's disks and metadata are brought together.
- *
- * @param every from the end of a round to the next, plus or minus a quarter
- * @param firstAfter from the start to the first round at most; half of that at least
- * @param shardsPerSecondMax shards compared
- * @param settle from the first look at a difference to the second: acknowledgements, deletions and
- *     what is in the node's queue have come to the log by then
+ * Timing and rate limits for reconciling a node's disks with the metadata.
+ * @param every time between rounds, with a jitter of plus or minus a quarter
+ * @param firstAfter maximum delay before the first round; the minimum is half of this
+ * @param shardsPerSecondMax rate limit for comparisons
+ * @param settle delay before a difference is rechecked, which lets pending acknowledgements, deletions and queued writes reach the event log
  */
 public record ReconcileLimits(
         Duration every, Duration firstAfter, int shardsPerSecondMax, Duration settle) {
@@ -27,7 +25,9 @@ public record ReconcileLimits(
         }
     }
 
-    /** The rest follows from the period: a short one is for tests. */
+    /**
+ * Derives the other limits from the interval. Short intervals are meant for tests.
+ */
     public static ReconcileLimits of(Duration every) {
         Duration quarter = every.dividedBy(4);
         return new ReconcileLimits(

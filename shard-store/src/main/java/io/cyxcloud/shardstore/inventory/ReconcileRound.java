@@ -29,36 +29,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Goes once through a node's inventory and what metadata says of the node. What differs is looked
- * at a second time, metadata first and then the disk, and what still differs is told to the log:
- * ShardMissing of what no disk has, ShardStored of what one has. Nothing else is done about it: the
- * folds decide what is repaired and what is deleted.
- *
- * <p>Strangers, shards of which metadata has no word at all, are told last: what no placement ever
- * names is deleted one day, so nothing is told of any before all is walked and it is sure that most
- * of what is on the disks is known.
- *
- * <p>Shards come and go meanwhile. So the disk is asked once more when the log has taken what was
- * told; if it says otherwise by then, that is told as well. What becomes durable after that is told
- * by the node's publisher after it, too: the last word in the log is the disk's.
- *
- * <p>For one thread, which must not be interrupted: it reads the disks.
+ * Compares a node's inventory with the metadata once. Each difference is rechecked, metadata first and then disk. If it persists, the round publishes ShardMissing for an absent shard or ShardStored for a present one. The folds then decide whether to repair or delete.
+ * 
+ * <p>Shards unknown to the metadata are published last, because a shard that no placement names is eventually deleted. They are published only after a full scan has shown that most shards on the disks are known.
+ * 
+ * <p>Puts and deletes continue during the round. After the log accepts an event, the round therefore checks the disk again and publishes a correction if it has changed. The node's publisher emits any later change after that, so the last event in the log always matches the disk.
+ * 
+ * <p>Not thread-safe. The thread reads the disks and must not be interrupted.
  */
 final class ReconcileRound {
-    /** Who says that a shard is missing. */
+    /**
+ * The reporter name in events published by a round.
+ */
     private static final String REPORTER = "inventory";
 
     private static final Logger LOG = LoggerFactory.getLogger(ReconcileRound.class);
     private static final int LOOKED_AT_AGAIN_TOGETHER = 500;
     private static final int PACE_SHARDS = 1_000;
 
-    /** A shard that comes and goes this often is left to the next round. */
+    /**
+ * A shard that keeps changing for this many attempts is left for the next round.
+ */
     private static final int TELLINGS_MAX = 5;
 
-    /** From so many strangers on, more than half is no accident. */
+    /**
+ * Minimum number of unknown shards at which a majority of them indicates a foreign log.
+ */
     static final int STRANGERS_MIN = 20;
 
-    /** What a round did. */
+    /**
+ * The counters of one round.
+ */
     record Outcome(long compared, int differing, int missingTold, int storedTold) {}
 
     private final NodeId self;
@@ -73,7 +74,9 @@ final class ReconcileRound {
     private long known;
     private long strangers;
 
-    /** Not before all is walked. */
+    /**
+ * Set only after the first full scan.
+ */
     private boolean strangersToo;
 
     private int differing;
@@ -98,11 +101,9 @@ final class ReconcileRound {
     }
 
     /**
-     * Runs once.
-     *
-     * @throws ForeignLogException when metadata knows hardly anything of the disks; nothing was
-     *     told of what it does not know
-     */
+ * Runs the round. Call once.
+ * @throws ForeignLogException if the metadata knows few of the shards on the disks; no unknown shard has been published
+ */
     Outcome run() {
         lookAt(pair -> {
             count(pair);
@@ -127,7 +128,9 @@ final class ReconcileRound {
         return most || (known == 0 && onDisk > 0);
     }
 
-    /** Walks both inventories; looks again at what differs, of the pairs that are wanted. */
+    /**
+ * Scans both inventories and rechecks the differing pairs that match the filter.
+ */
     private void lookAt(Predicate<ShardPair> wanted) {
         PairedInventories pairs =
                 new PairedInventories(
@@ -166,7 +169,7 @@ final class ReconcileRound {
             try {
                 lookAgain(shard);
             } catch (ShardException e) {
-                LOG.info("node {}: {} is not compared: {}", self, shard, e.getMessage());
+                LOG.info("node {}: skipped reconciling {}: {}", self, shard, e.getMessage());
             }
         }
     }
@@ -187,14 +190,16 @@ final class ReconcileRound {
             case Misfit misfit -> {
                 if (misfit.counts()) {
                     String detail =
-                            misfit.onDisk().sizeBytes() + " bytes for " + misfit.sizeBytes();
+                            misfit.onDisk().sizeBytes() + " bytes, expected " + misfit.sizeBytes();
                     publish(new ShardCorrupt(shard, self, REPORTER, detail, clock.millis()));
                 }
             }
         }
     }
 
-    /** What was called lost may have been called corrupt; then both say that it is no good. */
+    /**
+ * Returns whether a shard recorded as gone is corrupt on disk, in which case disk and metadata agree that it is unusable.
+ */
     private boolean isCalledCorruptAndIs(Difference difference) {
         return difference instanceof Uncounted uncounted
                 && uncounted.lastWord() == ShardState.GONE
@@ -213,7 +218,9 @@ final class ReconcileRound {
         }
     }
 
-    /** Tells what the disk says, until it says the same when the log has it. */
+    /**
+ * Publishes the shard's state on disk, repeating until the state is unchanged after the log accepts the event.
+ */
     private void tell(ShardId shard) {
         for (int tellings = 0; tellings < TELLINGS_MAX; tellings++) {
             Optional<ShardStat> said = disks.stat(shard);

@@ -11,13 +11,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings a node's inventory and what metadata says of it together, some time after the node's start
- * and again and again, on a thread of its own. A round that fails is left to the next.
+ * Periodically reconciles a node's inventory with the metadata on a dedicated thread, starting some time after node startup. A failed round is not retried before the next scheduled one.
  */
 public final class Reconciliation implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Reconciliation.class);
 
-    /** A round waits for the log and for metadata, for ten seconds each at most. */
+    /**
+ * A round may wait up to ten seconds each for the event log and the metadata.
+ */
     private static final Duration CLOSE_MAX = Duration.ofSeconds(25);
 
     private final NodeId self;
@@ -29,10 +30,9 @@ public final class Reconciliation implements AutoCloseable {
     private final Thread thread;
 
     /**
-     * Starts.
-     *
-     * @param facts where the node's own facts go, too
-     */
+ * Starts the reconciliation thread.
+ * @param facts the same sink that receives the node's other events
+ */
     public Reconciliation(
             NodeId self,
             LocalShards disks,
@@ -55,7 +55,7 @@ public final class Reconciliation implements AutoCloseable {
                 await(jittered(limits.every(), 4));
             }
         } catch (Pauses.StoppedException e) {
-            LOG.debug("node {}: compares no more", self);
+            LOG.debug("node {}: reconciliation stopped", self);
         }
     }
 
@@ -72,20 +72,22 @@ public final class Reconciliation implements AutoCloseable {
                                     this::await)
                             .run();
             if (done.differing() > 0) {
-                LOG.warn("node {}: disks and log differed: {}", self, done);
+                LOG.warn("node {}: reconciliation found differences between disks and metadata: {}", self, done);
             } else {
-                LOG.info("node {}: disks and log agree: {}", self, done);
+                LOG.info("node {}: disks and metadata agree: {}", self, done);
             }
         } catch (Pauses.StoppedException e) {
             throw e;
         } catch (ForeignLogException e) {
-            LOG.error("node {}: is this its log? {}; it is told of none", self, e.getMessage());
+            LOG.error("node {}: {}; not publishing them. Check that the node is using its own cluster's event log", self, e.getMessage());
         } catch (RuntimeException e) {
-            LOG.warn("node {}: disks and log were not compared: {}", self, e.toString());
+            LOG.warn("node {}: reconciliation failed: {}", self, e.toString());
         }
     }
 
-    /** Plus or minus one part of so many. */
+    /**
+ * Adds random jitter of up to plus or minus {@code mean / parts}.
+ */
     private static Duration jittered(Duration mean, int parts) {
         double factor = 1 + ThreadLocalRandom.current().nextDouble(-1, 1) / parts;
         return Duration.ofMillis((long) (mean.toMillis() * factor));
@@ -101,7 +103,9 @@ public final class Reconciliation implements AutoCloseable {
         }
     }
 
-    /** Lets the shard at hand be told; never interrupts, which would close files under others. */
+    /**
+ * Stops after the current shard. Does not interrupt the thread, which would close file channels shared with other readers.
+ */
     @Override
     public void close() {
         closing.countDown();

@@ -7,7 +7,9 @@ import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import java.util.concurrent.CompletableFuture;
 
-/** Facts on the event log: shard events by stream, heartbeats by node. */
+/**
+ * Publishes to the event log, keying shard events by stream and heartbeats by node.
+ */
 public final class EventLogFacts implements ShardFacts {
     private final EventLog log;
 

@@ -16,8 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the topic of heartbeats for all nodes of a process: one thread, a record per node and
- * second. A reader that fails is made anew, from then on.
+ * Tails the heartbeat topic on one thread for all nodes of a process, at one record per node per second. After a failure it reopens the reader at the current end offset.
  */
 public final class EventLogHeartbeats implements Heartbeats, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EventLogHeartbeats.class);
@@ -30,7 +29,9 @@ public final class EventLogHeartbeats implements Heartbeats, AutoCloseable {
     private final Thread thread;
     private @Nullable EventTail<Heartbeat> tail;
 
-    /** Reads from now on; the caller closes it. */
+    /**
+ * Starts reading at the current end offset. The caller must close this instance.
+ */
     public EventLogHeartbeats(KafkaAccess kafka) {
         this.kafka = kafka;
         EventTail<Heartbeat> first = open();
@@ -54,9 +55,9 @@ public final class EventLogHeartbeats implements Heartbeats, AutoCloseable {
         while (true) {
             try {
                 current.run((position, timestampMs, beat) -> handOn(beat));
-                return; // closed
+                return; // The reader was closed.
             } catch (RuntimeException e) {
-                LOG.warn("heartbeats cannot be read; trying again", e);
+                LOG.warn("failed to read heartbeats; retrying", e);
             }
             @Nullable EventTail<Heartbeat> next = reopened();
             if (next == null) {

@@ -12,9 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes a heartbeat each period, from a thread of its own, which may block when the event log
- * is away. A beat is left out while the one before is not yet in the log: old beats that arrive in
- * a heap after an outage say nothing.
+ * Publishes one heartbeat per period from a dedicated thread, which may block while the event log is unavailable. A heartbeat is skipped while the previous one is in flight, because a burst of stale heartbeats after an outage carries no information.
  */
 public final class HeartbeatPulse implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HeartbeatPulse.class);
@@ -22,13 +20,14 @@ public final class HeartbeatPulse implements AutoCloseable {
     private final ShardFacts facts;
     private final LongFunction<Optional<Heartbeat>> beat;
     private final ScheduledExecutorService thread;
-    // Both touched by that thread only.
+    // Both fields are confined to the heartbeat thread.
     private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
     private long sequence;
 
     /**
-     * @param beat makes the heartbeat of a sequence number, from 1; empty when there is to be none
-     */
+ * Creates a sender.
+ * @param beat builds the heartbeat for a sequence number, starting at 1, or returns empty to skip it
+ */
     public HeartbeatPulse(String name, ShardFacts facts, LongFunction<Optional<Heartbeat>> beat) {
         this.facts = facts;
         this.beat = beat;
@@ -54,12 +53,14 @@ public final class HeartbeatPulse implements AutoCloseable {
                 last = facts.publish(next.get());
             }
         } catch (RuntimeException e) {
-            // Must not end the schedule: the next beat may get through.
-            LOG.warn("no heartbeat: {}", e.toString());
+            // An exception would cancel the schedule, and the next heartbeat may succeed.
+            LOG.warn("failed to send a heartbeat: {}", e.toString());
         }
     }
 
-    /** No further beat; does not wait for the last one. */
+    /**
+ * Stops sending without waiting for an in-flight heartbeat.
+ */
     @Override
     public void close() {
         var _ = thread.shutdownNow();

@@ -4,18 +4,21 @@ import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.value.NodeId;
 import java.util.function.Consumer;
 
-/** Lets a node see the heartbeats that the event log has under its id. Thread-safe. */
+/**
+ * Lets a node observe the heartbeats published under its id. Thread-safe.
+ */
 public interface Heartbeats {
-    /** Closed when no more heartbeats are wanted. */
+    /**
+ * A subscription that ends when it is closed.
+ */
     interface Following extends AutoCloseable {
         @Override
         void close();
     }
 
     /**
-     * Hands on heartbeats that are appended from now on, and perhaps some of the last second.
-     *
-     * @param sink called by one thread, which it must not hold up
-     */
+ * Delivers heartbeats appended from now on, and possibly some from the last second.
+ * @param sink called on a single thread; must not block
+ */
     Following follow(NodeId node, Consumer<Heartbeat> sink);
 }

@@ -21,12 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the commands of one node, from where an earlier process of it was, in order. What was read
- * counts as done when the sink returns; a crash before makes it come again. One thread reads and
- * calls the sink.
- *
- * <p>The broker forgets how far a node was when it was away for a week; it then reads all that is
- * kept. Commands are idempotent.
+ * Consumes one node's commands in order on a single thread, resuming from the committed offset. Offsets are committed after the sink returns, so delivery is at least once.
+ * 
+ * <p>The broker expires the offset of a node that is down for a week. The node then rereads all retained commands, which is safe because they are idempotent.
  */
 public final class NodeCommandFeed implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeCommandFeed.class);
@@ -44,7 +41,9 @@ public final class NodeCommandFeed implements AutoCloseable {
     private final Thread thread;
     private volatile boolean closed;
 
-    /** Starts. */
+    /**
+ * Starts the consumer thread.
+ */
     public NodeCommandFeed(KafkaAccess kafka, NodeId node, Consumer<NodeCommand> sink) {
         this.node = node;
         this.sink = sink;
@@ -73,16 +72,16 @@ public final class NodeCommandFeed implements AutoCloseable {
                     }
                     turn();
                 } catch (WakeupException e) {
-                    // closing
+                    // The feed is closing.
                 } catch (KafkaException e) {
-                    LOG.warn("node {}: commands wait: {}", node, e.toString());
+                    LOG.warn("node {}: failed to read commands; retrying: {}", node, e.toString());
                     Thread.sleep(PAUSE);
                 }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
-            LOG.error("node {}: takes no commands until its next start", node, e);
+            LOG.error("node {}: command consumer failed; restart the node to resume commands", node, e);
         } finally {
             KafkaAccess.letGo(consumer);
         }
@@ -110,9 +109,9 @@ public final class NodeCommandFeed implements AutoCloseable {
         try {
             command = decoder.read(record).orElse(null);
         } catch (UnreadableRecordException e) {
-            // of newer software: what is not done is told again
+            // Written by a newer version. Commands that are not executed are resent.
             LOG.error(
-                    "{}/{}/{} is not readable and has no effect",
+                    "skipping unreadable record {}/{}/{}",
                     record.topic(),
                     record.partition(),
                     record.offset(),
@@ -127,11 +126,13 @@ public final class NodeCommandFeed implements AutoCloseable {
         } catch (KafkaException e) {
             throw e;
         } catch (RuntimeException e) {
-            LOG.error("node {}: a command was not carried out and will be told again", node, e);
+            LOG.error("node {}: a command failed and will be resent", node, e);
         }
     }
 
-    /** Lets the command under way end, for a few seconds at most. */
+    /**
+ * Stops consuming and waits a few seconds at most for the current command.
+ */
     @Override
     public void close() {
         closed = true;

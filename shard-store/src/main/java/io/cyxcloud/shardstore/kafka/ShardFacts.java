@@ -5,8 +5,7 @@ import io.cyxcloud.events.node.Heartbeat;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Where a node's facts go. Thread-safe. A call may block for seconds when the log does not take
- * records; the future completes when the fact is in the log, and fails when that is not known.
+ * The destination of a node's shard events and heartbeats. Thread-safe. A call may block for seconds while the event log is unavailable. The future completes when the record is in the log and fails if that cannot be confirmed.
  */
 public interface ShardFacts {
     CompletableFuture<?> publish(ShardEvent event);

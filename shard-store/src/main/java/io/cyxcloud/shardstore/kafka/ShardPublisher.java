@@ -35,26 +35,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes ShardStored and ShardDeleted for everything that became durable on one disk, at least
- * once, also over a crash; and what readers and scrubbing found missing or corrupt, as well as it
- * can.
- *
- * <p>One thread does all appends, because they may block for seconds while the event log is away:
- * neither event loops nor the committer wait for it. First it publishes again what an earlier
- * process may not have, from the mark kept in the engine's index to the log's end at the opening;
- * then what the committer hands over. The mark follows the acknowledgements.
- *
- * <p>Bounds: from {@code unpublishedCountMax} on the node takes no puts ({@link #saturated}), which
- * leaves those already in the engine to come. Appends that fail are tried again until the publisher
- * closes; reports beyond the queue are dropped, the next reader makes them again.
+ * Publishes ShardStored and ShardDeleted for every durable change on one disk, at least once and across crashes. Also publishes missing and corrupt shards found by readers and the scrubber, on a best-effort basis.
+ * 
+ * <p>A dedicated thread does all appends, because they can block for seconds during an event log outage and must not stall event loops or the committer. It first republishes the changes between the checkpoint in the engine's index and the end of the log at startup, then publishes new changes from the committer. The checkpoint advances as appends are acknowledged.
+ * 
+ * <p>At {@code unpublishedCountMax} the node rejects new puts ({@link #saturated}), but puts already in the engine still complete. Failed appends are retried until the publisher closes. Reports that overflow the queue are dropped, because the next reader reports them again.
  */
 public final class ShardPublisher implements EngineListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ShardPublisher.class);
 
-    /** Who says that a shard is missing when a disk is lost. */
+    /**
+ * The reporter name for shards on a lost disk.
+ */
     private static final String LOST_DISK = "lost disk";
 
-    /** Who says that a shard is corrupt when no reader came upon it. */
+    /**
+ * The reporter name for corruption found by background work.
+ */
     private static final String REPORTER = "scrub";
 
     private static final int REPORT_COUNT_MAX = 256;
@@ -64,7 +61,9 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
     private static final long POLL_MS = 250;
     private static final long CLOSE_WAIT_MS_MAX = 2_000;
 
-    /** The publisher is closing; ends a replay from within. */
+    /**
+ * Aborts a replay when the publisher is closing.
+ */
     private static final class StoppedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }
@@ -75,20 +74,20 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
     private final int unpublishedCountMax;
     private final Unpublished unpublished = new Unpublished();
     private final BlockingQueue<Unpublished.Entry> fresh;
-    // At most as many as are unpublished.
+    // Bounded by the number of unpublished changes.
     private final Queue<Unpublished.Entry> failed = new ConcurrentLinkedQueue<>();
     private final BlockingQueue<ShardEvent> reports = new ArrayBlockingQueue<>(REPORT_COUNT_MAX);
     private final AtomicBoolean closing = new AtomicBoolean();
     private @Nullable Thread thread;
     private volatile @Nullable ShardEngine engine;
-    // Touched by the publishing thread only.
+    // Confined to the publishing thread.
     private boolean keepsMark = true;
 
     /**
-     * @param unpublishedCountMax stored or deleted shards not yet in the event log, from which on
-     *     puts are refused
-     * @param putsInFlightMax puts that may still become durable after that
-     */
+ * Creates a publisher.
+ * @param unpublishedCountMax number of unpublished changes at which puts are rejected
+ * @param putsInFlightMax number of puts that may still become durable after that
+ */
     public ShardPublisher(
             NodeId node,
             ShardFacts facts,
@@ -102,7 +101,9 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
         this.fresh = new ArrayBlockingQueue<>(unpublishedCountMax + putsInFlightMax);
     }
 
-    /** Begins to publish. Called once, with the engine that calls {@link #durable}. */
+    /**
+ * Starts publishing. Call once, with the engine that calls {@link #durable}.
+ */
     public void start(ShardEngine engine) {
         this.engine = engine;
         thread = Thread.ofPlatform().name("publisher-" + node).start(() -> run(engine));
@@ -111,8 +112,8 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
     @Override
     public void durable(DurableChange change) {
         if (!fresh.offer(unpublished.add(change))) {
-            // Not lost: its entry holds the mark back, and the next start publishes it.
-            LOG.error("no room to publish {}: more in flight than allowed", change.shard());
+            // The change is not lost: its entry holds back the checkpoint, so the next start publishes it.
+            LOG.error("publish queue is full; the event for {} is deferred until the next start", change.shard());
         }
     }
 
@@ -121,7 +122,9 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
         report(new ShardCorrupt(shard, node, REPORTER, detail, clock.millis()));
     }
 
-    /** Reports everything that was on the disk, as far as its index can still be read. */
+    /**
+ * Reports the disk's shards as missing, as far as its index is still readable.
+ */
     @Override
     public void lost(String reason) {
         LOG.error("node {}: {}", node, reason);
@@ -137,11 +140,9 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
     }
 
     /**
-     * Reports shards of a disk that is lost, at the pace at which the event log takes them. Those
-     * that cannot be listed are missed by whoever wants to read them.
-     *
-     * @param shards hands each to its visitor
-     */
+ * Reports the shards of a lost disk as missing, with backpressure from the event log. Shards that cannot be listed are reported when a read fails.
+ * @param shards passes each shard to the given visitor
+ */
     public void reportMissing(Consumer<Consumer<ShardId>> shards) {
         AtomicLong count = new AtomicLong();
         try {
@@ -150,24 +151,30 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
                 count.incrementAndGet();
             });
         } catch (ShardException | StorageFolderException e) {
-            LOG.warn("node {}: not all shards are known, {}", node, e.getMessage());
+            LOG.warn("node {}: could not list all shards of a lost disk: {}", node, e.getMessage());
         }
         LOG.error("node {}: reported {} shards of a lost disk as missing", node, count);
     }
 
-    /** Whether so much is unpublished that no put should be taken in. */
+    /**
+ * Returns whether the unpublished backlog is so large that puts must be rejected.
+ */
     public boolean saturated() {
         return unpublished.count() >= unpublishedCountMax;
     }
 
-    /** Publishes an observation, unless too many wait. Does not block. */
+    /**
+ * Queues a report without blocking, or drops it if the queue is full.
+ */
     public void report(ShardEvent event) {
         if (!reports.offer(event)) {
-            LOG.warn("not reported, too much waits for the event log: {}", event);
+            LOG.warn("report queue is full, dropping {}", event);
         }
     }
 
-    /** Publishes an observation that nobody would make again; waits while too many wait. */
+    /**
+ * Queues a report that would not be repeated if dropped. Blocks while the queue is full.
+ */
     public void reportSurely(ShardEvent event) {
         try {
             boolean taken = false;
@@ -179,7 +186,9 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
         }
     }
 
-    /** Gives what is unpublished a few seconds, and keeps the mark. The engine must be open. */
+    /**
+ * Waits a few seconds for unpublished changes and saves the checkpoint. The engine must still be open.
+ */
     @Override
     public void close() {
         Thread running = thread;
@@ -202,16 +211,16 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
             try {
                 replay(engine);
             } catch (UncheckedIOException | ShardException e) {
-                // The next start looks again; what happens now is published all the same.
+                // Freeze the checkpoint so that the next start retries the replay. New changes are still published.
                 keepsMark = false;
-                LOG.error("node {}: what was written before is not published", node, e);
+                LOG.error("node {}: failed to republish changes from before the restart", node, e);
             }
             publishFresh(engine);
         } catch (InterruptedException | StoppedException e) {
-            LOG.info("node {}: stopped with {} shards to publish", node, unpublished.count());
+            LOG.info("node {}: stopped with {} unpublished shard events", node, unpublished.count());
         } catch (RuntimeException e) {
-            // From here on puts are refused once too many are unpublished; a restart tries again.
-            LOG.error("node {}: publishing ends", node, e);
+            // Puts are rejected once the backlog reaches its limit. A restart resumes publishing.
+            LOG.error("node {}: shard event publisher failed; restart the node", node, e);
         }
     }
 
@@ -229,7 +238,9 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
         engine.notePublished(engine.openedAt());
     }
 
-    /** Returns when all are in the event log. */
+    /**
+ * Publishes the window and blocks until the event log has accepted all of it.
+ */
     private void publishAgain(ShardEngine engine, List<DurableChange> window) {
         List<DurableChange> open = List.copyOf(window);
         while (!open.isEmpty()) {
@@ -244,7 +255,7 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
             open = again;
         }
         if (!window.isEmpty()) {
-            LOG.info("node {}: published {} shards again", node, window.size());
+            LOG.info("node {}: republished {} shard events", node, window.size());
             engine.notePublished(window.getLast().end());
             window.clear();
         }
@@ -294,7 +305,9 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
         keepMark(engine, unpublished.upTo().orElse(kept));
     }
 
-    /** Without it the next start publishes more than it must. */
+    /**
+ * Saves the published position. A failure only causes duplicate events after the next start.
+ */
     private void keepMark(ShardEngine engine, LogPoint upTo) {
         if (!keepsMark) {
             return;
@@ -303,7 +316,7 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
             engine.notePublished(upTo);
         } catch (ShardException e) {
             keepsMark = false;
-            LOG.error("node {}: published up to {}, which cannot be kept", node, upTo, e);
+            LOG.error("node {}: failed to save the published position {}", node, upTo, e);
         }
     }
 
@@ -322,7 +335,7 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
     private void publishFailed() {
         int count = failed.size();
         if (count > 0) {
-            LOG.warn("node {}: {} shard events were not taken; trying again", node, count);
+            LOG.warn("node {}: failed to publish {} shard events; retrying", node, count);
             pause();
         }
         for (int i = 0; i < count; i++) {
@@ -340,7 +353,7 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
                     append(reported)
                             .whenComplete((done, failure) -> {
                                 if (failure != null) {
-                                    LOG.warn("not reported: {}", reported, failure);
+                                    LOG.warn("failed to publish {}", reported, failure);
                                 }
                             });
         }

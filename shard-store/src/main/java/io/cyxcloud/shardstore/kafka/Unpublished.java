@@ -6,12 +6,12 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 
 /**
- * Stored and deleted shards whose event is not known to be in the event log, in the order of the
- * node's log, and the point up to which all are. Acknowledgements may come in any order; the point
- * only passes a shard once it and all before it are published. Thread-safe.
+ * Tracks changes that the event log has not yet acknowledged, in the order of the disk's log. Acknowledgements may arrive in any order. The watermark passes a change only after it and all earlier changes are published. Thread-safe.
  */
 final class Unpublished {
-    /** One event on its way. */
+    /**
+ * One in-flight event.
+ */
     static final class Entry {
         final DurableChange change;
         private boolean published;
@@ -24,7 +24,9 @@ final class Unpublished {
     private final ArrayDeque<Entry> entries = new ArrayDeque<>();
     private Optional<LogPoint> upTo = Optional.empty();
 
-    /** Adds a shard; calls come in the order of the log. */
+    /**
+ * Adds a change. Must be called in log order.
+ */
     synchronized Entry add(DurableChange change) {
         Entry entry = new Entry(change);
         entries.add(entry);
@@ -44,7 +46,9 @@ final class Unpublished {
         return entries.size();
     }
 
-    /** Everything before this is published; empty while that is not known of anything. */
+    /**
+ * Returns the position before which all changes are published, or empty if none is yet.
+ */
     synchronized Optional<LogPoint> upTo() {
         return upTo;
     }

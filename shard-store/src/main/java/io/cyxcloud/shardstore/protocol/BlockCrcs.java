@@ -2,7 +2,9 @@ package io.cyxcloud.shardstore.protocol;
 
 import java.util.Arrays;
 
-/** CRC32C values of consecutive blocks. Wraps an array that nobody changes afterwards. */
+/**
+ * CRC32C values of consecutive blocks. The wrapped array must not be modified.
+ */
 public final class BlockCrcs {
     private final int[] values;
 
@@ -10,7 +12,9 @@ public final class BlockCrcs {
         this.values = values;
     }
 
-    /** The array itself; not to be changed. */
+    /**
+ * Returns the backing array, which callers must not modify.
+ */
     public int[] values() {
         return values;
     }

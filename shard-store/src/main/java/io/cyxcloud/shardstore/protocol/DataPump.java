@@ -5,13 +5,9 @@ import io.netty.channel.Channel;
 import java.util.ArrayDeque;
 
 /**
- * Sends the bodies of many requests over one channel as DATA frames: one frame of each in turn, and
- * only while the channel is writable, so that a slow peer holds up nothing but its own connection
- * and little is queued in the channel. Used on the channel's event loop only.
- *
- * <p>A body is over when all of it is sent, or it was stopped, and the channel has let go of every
- * slice. Only then are its bytes released and its callback run: once, and always, because a channel
- * that closes fails its writes.
+ * Sends the bodies of many requests over one channel as round-robin DATA frames. Writes only while the channel is writable, so a slow peer stalls only its own connection and little data is buffered. Confined to the channel's event loop.
+ * 
+ * <p>A body is done when it is fully sent or stopped and the channel has released all of its slices. Its buffer is then released and its callback runs. This happens exactly once, because a closing channel fails its pending writes.
  */
 public final class DataPump {
     private final Channel channel;
@@ -23,14 +19,17 @@ public final class DataPump {
     private long progressNanos = System.nanoTime();
 
     /**
-     * @param drained runs on the event loop when the channel has let go of the last slice
-     */
+ * Creates a pump.
+ * @param drained runs on the event loop when the channel has released the last slice
+ */
     DataPump(Channel channel, Runnable drained) {
         this.channel = channel;
         this.drained = drained;
     }
 
-    /** One body under way. */
+    /**
+ * One in-flight body.
+ */
     public final class Body {
         private final long requestId;
         private final ByteBuf bytes;
@@ -45,14 +44,18 @@ public final class DataPump {
             this.over = over;
         }
 
-        /** Sends no more of it; {@code over} runs as soon as the channel holds none of it. */
+        /**
+ * Stops sending. The callback runs once the channel has released all slices of this body.
+ */
         public void stop() {
             stopped = true;
             bodies.remove(this);
             endIfOver();
         }
 
-        /** Whether the channel still holds bytes of it. */
+        /**
+ * Returns whether the channel still holds slices of this body.
+ */
         public boolean inChannel() {
             return writes > 0;
         }
@@ -87,16 +90,17 @@ public final class DataPump {
         }
     }
 
-    /** The largest DATA body the peer takes, in bytes. */
+    /**
+ * Limits DATA frames to the largest body that the peer accepts, in bytes.
+ */
     public void limitFrames(int bodyBytesMax) {
         frameBytesMax = Math.min(frameBytesMax, bodyBytesMax);
     }
 
     /**
-     * Starts a body. Takes over one reference of {@code bytes}; call {@link #pump()} afterwards.
-     *
-     * @param over runs once, on the event loop, after {@code bytes} is released
-     */
+ * Queues a body and takes over one reference of {@code bytes}. Call {@link #pump()} afterwards.
+ * @param over runs once on the event loop, after {@code bytes} is released
+ */
     public Body send(long requestId, ByteBuf bytes, Runnable over) {
         if (idle()) {
             progressNanos = System.nanoTime();
@@ -110,10 +114,12 @@ public final class DataPump {
         return body;
     }
 
-    /** Writes while the channel is writable, and flushes. To be called when it becomes so, too. */
+    /**
+ * Writes while the channel is writable, then flushes. Also call this when writability changes.
+ */
     public void pump() {
         if (pumping) {
-            return; // a write may tell of writability in the middle of this loop
+            return; // A write can fire a writability event that reenters this method.
         }
         pumping = true;
         try {
@@ -131,7 +137,9 @@ public final class DataPump {
         }
     }
 
-    /** After the channel closed: stops what was not handed to it. */
+    /**
+ * Stops all queued bodies. Call after the channel has closed.
+ */
     public void close() {
         while (!bodies.isEmpty()) {
             bodies.peek().stop();
@@ -142,7 +150,9 @@ public final class DataPump {
         return bodies.isEmpty() && writesPending == 0;
     }
 
-    /** When the channel last took bytes, by {@link System#nanoTime()}; means little when idle. */
+    /**
+ * Returns the {@link System#nanoTime()} of the last completed write. Not meaningful while idle.
+ */
     public long progressNanos() {
         return progressNanos;
     }

@@ -3,30 +3,41 @@ package io.cyxcloud.shardstore.protocol;
 import java.net.InetAddress;
 
 /**
- * How large QUIC's datagrams are, in bytes of UDP payload. The client says what its path carries
- * and both ends keep to it: larger ones cost less CPU, and one that does not fit is lost for good.
+ * QUIC datagram sizes in bytes of UDP payload. The client declares the size that its path supports, and both ends use it. Larger datagrams cost less CPU, but oversized ones are never delivered.
  */
 public final class DatagramSizes {
-    /** What the smallest paths in use carry, tunnels and IPv6 included. */
+    /**
+ * Fits the smallest common paths, including tunnels and IPv6.
+ */
     public static final int DEFAULT_BYTES = 1_350;
 
-    /** On loopback, whose frames hold 64 KiB: 4 of these make one call of the kernel. */
+    /**
+ * The size on loopback, whose MTU is 64 KiB. Four datagrams fit in one system call.
+ */
     public static final int LOOPBACK_BYTES = 16_000;
 
-    /** Below this QUIC does not work (RFC 9000, section 14). */
+    /**
+ * The minimum that QUIC requires (RFC 9000, section 14).
+ */
     private static final int BYTES_MIN = 1_200;
 
     private static final int BYTES_MAX = 16_000;
 
-    /** What one call may hand to the kernel for segmentation, UDP's own limit. */
+    /**
+ * Maximum bytes per system call with segmentation offload, limited by UDP itself.
+ */
     private static final int SEGMENTED_BYTES_MAX = 65_000;
 
-    /** What the kernel cuts in one call, UDP_MAX_SEGMENTS being 64. */
+    /**
+ * Maximum segments per system call. The kernel's UDP_MAX_SEGMENTS is 64.
+ */
     private static final int SEGMENTS_MAX = 45;
 
     private DatagramSizes() {}
 
-    /** Throws IllegalArgumentException unless it is 1,200 to 16,000. */
+    /**
+ * Returns the size if it is 1,200 to 16,000, and throws IllegalArgumentException otherwise.
+ */
     public static int check(int datagramBytes) {
         if (datagramBytes < BYTES_MIN || datagramBytes > BYTES_MAX) {
             throw new IllegalArgumentException(
@@ -36,12 +47,16 @@ public final class DatagramSizes {
         return datagramBytes;
     }
 
-    /** What to use towards an address when {@code configured} is what networks carry. */
+    /**
+ * Returns the loopback size for a loopback address and {@code configured} otherwise.
+ */
     public static int towards(InetAddress address, int configured) {
         return address.isLoopbackAddress() ? LOOPBACK_BYTES : configured;
     }
 
-    /** How many datagrams one call may send. */
+    /**
+ * Returns the number of datagrams that one system call may send.
+ */
     public static int segments(int datagramBytes) {
         return Math.clamp(SEGMENTED_BYTES_MAX / datagramBytes, 1, SEGMENTS_MAX);
     }

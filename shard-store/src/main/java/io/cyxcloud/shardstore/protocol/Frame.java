@@ -6,55 +6,60 @@ import io.cyxcloud.events.value.ShardId;
 import io.netty.buffer.ByteBuf;
 
 /**
- * One message of the shard protocol, as a value. Layouts are in {@link FrameFormat}. Request ids
- * are chosen by the client, positive and strictly increasing within a connection; 0 speaks of the
- * connection itself.
+ * One message of the shard protocol. {@link FrameFormat} defines the wire layout. The client chooses request ids, which are positive and strictly increasing within a connection. Id 0 refers to the connection itself.
  */
 public sealed interface Frame {
     long requestId();
 
-    /** What opens a request. */
+    /**
+ * The first frame of a request.
+ */
     sealed interface Opening extends Frame {}
 
     /**
-     * First frame each way: the version and what the sender can take.
-     *
-     * @param version newest version the sender speaks
-     * @param versionMin oldest version it still speaks; 0 from a sender of version 1
-     * @param bodyBytesMax largest frame body the sender accepts
-     * @param requestsMax requests the sender serves at once on this connection
-     * @param bytesMax payload bytes the sender holds at once for this connection
-     */
+ * The first frame in each direction, with the sender's versions and limits.
+ * @param version newest supported version
+ * @param versionMin oldest supported version; 0 from a version 1 sender
+ * @param bodyBytesMax largest accepted frame body
+ * @param requestsMax maximum concurrent requests on this connection
+ * @param bytesMax maximum payload bytes in flight on this connection
+ */
     record Hello(int version, int versionMin, int bodyBytesMax, int requestsMax, int bytesMax)
             implements Frame {
-        /** Put, get, stat, ping. */
+        /**
+ * Version 1 supports put, get, stat and ping.
+ */
         public static final int VERSION_FIRST = 1;
 
-        /** Traces, too; since version 2 delete, inventory, verify and health. */
+        /**
+ * Version 2 added delete, list, verify and health. Version 3 added tracing.
+ */
         public static final int VERSION_NOW = 3;
 
-        /** What this build says of itself. */
+        /**
+ * Returns the HELLO of this build.
+ */
         public static Hello of(int requestsMax, int bytesMax) {
             return of(VERSION_NOW, requestsMax, bytesMax);
         }
 
-        /** What a build says whose newest version is {@code version}. */
+        /**
+ * Returns the HELLO of a build whose newest version is {@code version}.
+ */
         public static Hello of(int version, int requestsMax, int bytesMax) {
             return new Hello(
                     version, VERSION_FIRST, FrameFormat.BODY_SIZE_BYTES_MAX, requestsMax, bytesMax);
         }
 
         /**
-         * The version of a connection on which one side said this and the other that: the newest
-         * that both speak. Throws {@link ShardException} (PROTOCOL) when there is none.
-         */
+ * Returns the newest version that both sides support. Throws {@link ShardException} (PROTOCOL) if there is none.
+ */
         public int agree(Hello other) {
             int agreed = Math.min(version, other.version);
             if (agreed < Math.max(versionMin, other.versionMin) || agreed < VERSION_FIRST) {
                 throw new ShardException(
                         ShardFailure.PROTOCOL,
-                        "no common version: %d to %d here, %d to %d there"
-                                .formatted(versionMin, version, other.versionMin, other.version));
+                        "no common version: local %d to %d, peer %d to %d".formatted(versionMin, version, other.versionMin, other.version));
             }
             return agreed;
         }
@@ -65,22 +70,29 @@ public sealed interface Frame {
         }
     }
 
-    /** A shard follows in {@code lengthBytes} bytes of DATA. */
+    /**
+ * Starts a put. The shard follows as {@code lengthBytes} bytes of DATA.
+ */
     record PutBegin(long requestId, ShardId id, int lengthBytes, Bytes blake3) implements Opening {}
 
     /**
-     * Payload bytes. Outbound, a whole DATA frame; inbound, a piece of one as it arrived: pieces of
-     * one request keep their order and borders mean nothing. Carries one reference of the bytes.
-     */
+ * Payload bytes: a complete DATA frame when outbound, and any fragment of one when inbound. Fragments of a request arrive in order, with arbitrary boundaries. Owns one reference of the buffer.
+ */
     record Data(long requestId, ByteBuf bytes) implements Frame {}
 
-    /** The shard is durable. */
+    /**
+ * Confirms that the shard is durable.
+ */
     record PutOk(long requestId) implements Frame {}
 
-    /** Asks for the blocks that cover a range. */
+    /**
+ * Requests the blocks that cover a range.
+ */
     record Get(long requestId, ShardId id, int offset, int lengthBytes) implements Opening {}
 
-    /** Whole blocks follow in {@code lengthBytes} bytes of DATA. */
+    /**
+ * Starts a get response. Complete blocks follow as {@code lengthBytes} bytes of DATA.
+ */
     record GetBegin(long requestId, int lengthBytes, int firstBlock, BlockCrcs crcs)
             implements Frame {}
 
@@ -92,49 +104,61 @@ public sealed interface Frame {
 
     record Pong(long requestId) implements Frame {}
 
-    /** Forgets a shard; since version 2. */
+    /**
+ * Deletes a shard. Since version 2.
+ */
     record Delete(long requestId, ShardId id) implements Opening {}
 
-    /** The shard is durably gone, or never was. */
+    /**
+ * Confirms that the shard is durably deleted or did not exist.
+ */
     record DeleteOk(long requestId) implements Frame {}
 
-    /** Asks for the next shards of a range of the inventory; since version 2. */
+    /**
+ * Requests one page of a range of the inventory. Since version 2.
+ */
     record ListShards(long requestId, ShardRange range, int countMax) implements Opening {
         public ListShards {
             if (countMax < 1 || countMax > ShardLimits.PAGE_SHARDS_MAX) {
-                throw new IllegalArgumentException("page of " + countMax + " shards");
+                throw new IllegalArgumentException("invalid page size " + countMax);
             }
         }
     }
 
     record ListPage(long requestId, ShardPage page) implements Frame {}
 
-    /** Asks the node to read a shard from its disk and compare; answered like STAT; version 2. */
+    /**
+ * Requests verification of a shard on disk. The response is the same as for STAT. Since version 2.
+ */
     record Verify(long requestId, ShardId id) implements Opening {}
 
-    /** Asks how the node is; since version 2. */
+    /**
+ * Requests the node's health. Since version 2.
+ */
     record Health(long requestId) implements Opening {}
 
     record HealthOk(long requestId, NodeReport health) implements Frame {}
 
-    /** The request of this id, which follows, is part of a trace; since version 3. */
+    /**
+ * Carries the trace context of the following request with the same id. Since version 3.
+ */
     record Trace(long requestId, TraceContext context) implements Frame {}
 
     /**
-     * The request has failed and is over; with request id 0 the connection is.
-     *
-     * @param retryAfterMs milliseconds, 0 when not known
-     */
+ * Ends a request with an error, or the connection if the request id is 0.
+ * @param retryAfterMs suggested delay in milliseconds, or 0 if unknown
+ */
     record Failed(long requestId, ShardFailure failure, int retryAfterMs, String message)
             implements Frame {}
 
-    /** The client no longer wants the answer and sends no more DATA. */
+    /**
+ * Cancels a request. The client sends no more DATA and discards the response.
+ */
     record Cancel(long requestId) implements Frame {}
 
     /**
-     * What the decoder makes of bytes that are no frame; never sent.
-     *
-     * @param requestId the request it ends, 0 when the connection cannot go on
-     */
+ * Produced by the decoder for invalid input. Never sent.
+ * @param requestId the affected request, or 0 if the connection must close
+ */
     record Malformed(long requestId, String reason) implements Frame {}
 }

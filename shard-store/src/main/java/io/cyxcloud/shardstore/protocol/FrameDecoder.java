@@ -7,10 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes of a connection to {@link Frame}s. DATA passes on as slices while it arrives, so what is
- * kept here is less than one small frame. Never throws for what a peer sends: a frame that makes no
- * sense becomes {@link Frame.Malformed} and is skipped; when its length cannot be trusted, the
- * connection is over and everything after is dropped. One per connection, on its event loop.
+ * Decodes a connection's bytes into {@link Frame}s. DATA is forwarded in slices as it arrives, so at most one small frame is buffered. Invalid input never throws: the frame is skipped and reported as {@link Frame.Malformed}. If the frame length is invalid, all further input is dropped and the connection must close. One instance per connection, confined to its event loop.
  */
 public final class FrameDecoder extends ByteToMessageDecoder {
     private long dataRequestId;
@@ -23,7 +20,9 @@ public final class FrameDecoder extends ByteToMessageDecoder {
         read(in, out);
     }
 
-    /** One step; nothing changes when more bytes are needed. */
+    /**
+ * Performs one decoding step. Consumes nothing if more bytes are needed.
+ */
     void read(ByteBuf in, List<Object> out) {
         if (broken) {
             in.skipBytes(in.readableBytes());
@@ -43,7 +42,9 @@ public final class FrameDecoder extends ByteToMessageDecoder {
         }
     }
 
-    /** A frame, or null when more bytes are needed or the frame is DATA (which then streams). */
+    /**
+ * Returns the next frame, or null if more bytes are needed or the frame is DATA, which is streamed.
+ */
     private @Nullable Frame decodeFrame(ByteBuf in) {
         int start = in.readerIndex();
         int length = in.getInt(start);

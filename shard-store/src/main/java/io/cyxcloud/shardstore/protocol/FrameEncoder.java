@@ -5,7 +5,9 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 
-/** {@link Frame}s to bytes; the payload of DATA goes out as it is, uncopied. Stateless. */
+/**
+ * Encodes {@link Frame}s. DATA payloads are written without copying. Stateless.
+ */
 @Sharable
 public final class FrameEncoder extends ChannelOutboundHandlerAdapter {
     @Override

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
 /**
- * The bytes of frames. Pure functions; integers are big-endian and unsigned, reserved fields 0.
+ * The wire format of frames. Pure. Integers are big-endian and unsigned; reserved fields are 0.
  *
  * <pre>
  *  0               4       5       6               8                              16
@@ -25,34 +25,40 @@ import java.util.UUID;
  * HELLO      magic "CYXS" (4) | newest version (2) | oldest version (2) | body length max (4)
  *            | requests max (4) | bytes max (4) | fields of later versions, ignored
  * PUT_BEGIN  SHARD (24) | length (4) | BLAKE3 (32)
- * DATA       1 byte at least
+ * DATA       at least 1 byte
  * GET        SHARD (24) | offset (4) | length (4)
  * GET_BEGIN  length (4) | first block (4) | CRC32C of each 64 KiB block (4 each)
  * STAT       SHARD (24)
- * STAT_OK    length (4) | BLAKE3 (32); answers VERIFY, too
+ * STAT_OK    length (4) | BLAKE3 (32); also the response to VERIFY
  * ERROR      failure (2) | reserved (2) | retry after, ms (4) | message, UTF-8
  * DELETE, VERIFY  SHARD (24)
- * LIST       after SHARD (24) | up to SHARD (24) | count max (4); an end of all ones is open
+ * LIST       after SHARD (24) | up to SHARD (24) | count max (4); all ones means unbounded
  * LIST_PAGE  more (1) | reserved (3) | count (4) | count times SHARD (24), length (4), BLAKE3 (32)
  * HEALTH_OK  level (1) | reserved (3) | in flight (4) | capacity (8) | used (8) | reason, UTF-8
- * TRACE      W3C traceparent, ASCII; before what opens the request
+ * TRACE      W3C traceparent, ASCII; precedes the request's first frame
  * PUT_OK, DELETE_OK, PING, PONG, HEALTH, CANCEL: empty
  * </pre>
  */
 final class FrameFormat {
     static final int HEADER_SIZE_BYTES = 16;
 
-    /** Big enough that headers cost nothing, small enough that requests interleave. */
+    /**
+ * Large enough to make header overhead negligible, and small enough for requests to interleave.
+ */
     static final int BODY_SIZE_BYTES_MAX = 256 * 1024;
 
     static final int MESSAGE_SIZE_BYTES_MAX = 512;
 
-    /** One shard in a page of an inventory. */
+    /**
+ * Size of one entry in a LIST_PAGE frame.
+ */
     static final int ENTRY_SIZE_BYTES = 24 + 4 + 32;
 
     static final int MAGIC = 0x43595853; // "CYXS"
 
-    /** Without a stack: it says nothing of a peer's bytes, and a hostile peer sends many. */
+    /**
+ * Has no stack trace, which would not help with invalid input and is costly when a hostile peer sends a lot of it.
+ */
     private static final class FieldException extends IllegalArgumentException {
         private static final long serialVersionUID = 1L;
 
@@ -74,14 +80,18 @@ final class FrameFormat {
         out.writeLong(requestId);
     }
 
-    /** The header of a DATA frame of {@code bodyBytes}; the bytes are sent after it. */
+    /**
+ * Returns the header of a DATA frame. The caller sends {@code bodyBytes} of payload after it.
+ */
     static ByteBuf dataHeader(ByteBufAllocator alloc, long requestId, int bodyBytes) {
         ByteBuf out = alloc.directBuffer(HEADER_SIZE_BYTES, HEADER_SIZE_BYTES);
         writeHeader(out, FrameType.DATA, requestId, bodyBytes);
         return out;
     }
 
-    /** A whole frame. The caller owns the buffer; DATA's bytes are copied and not released. */
+    /**
+ * Encodes a complete frame into a buffer that the caller owns. A DATA payload is copied and not released.
+ */
     static ByteBuf encode(ByteBufAllocator alloc, Frame frame) {
         ByteBuf out = alloc.directBuffer(HEADER_SIZE_BYTES + 64);
         long id = frame.requestId();
@@ -164,9 +174,8 @@ final class FrameFormat {
     }
 
     /**
-     * Reads a body that is complete in {@code in}, of a type other than DATA whose size limits
-     * hold. Throws IllegalArgumentException when the fields make no sense; may leave bytes unread.
-     */
+ * Decodes a complete, size-checked body of any type except DATA. Throws IllegalArgumentException if a field is invalid. May leave bytes unread.
+ */
     static Frame decode(FrameType type, long id, ByteBuf in, int bodyBytes) {
         return switch (type) {
             case HELLO -> readHello(in);
@@ -217,7 +226,7 @@ final class FrameFormat {
                 String text = in.readCharSequence(bodyBytes, StandardCharsets.US_ASCII).toString();
                 TraceContext context = TraceContext.parse(text);
                 if (context == null) {
-                    throw new FieldException("no traceparent");
+                    throw new FieldException("invalid traceparent");
                 }
                 yield new Frame.Trace(id, context);
             }
@@ -284,7 +293,9 @@ final class FrameFormat {
         return Bytes.copyOf(hash);
     }
 
-    /** UTF-8, cut at a character's border. */
+    /**
+ * Encodes a message as UTF-8, truncated at a character boundary.
+ */
     private static byte[] truncated(String message) {
         String text = message;
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);

@@ -5,11 +5,12 @@ import io.netty.channel.Channel;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 
 /**
- * A channel that carries frames both ways: a TCP connection with all its requests, or a QUIC stream
- * with one. Whoever speaks needs not know which. Used on the channel's event loop only.
+ * A bidirectional frame channel that hides the transport: either a TCP connection with all of its requests or a QUIC stream with one. Confined to the channel's event loop.
  */
 public final class FrameLane {
-    /** Application error code of a stream that was given up. */
+    /**
+ * The QUIC application error code for an aborted stream.
+ */
     private static final int GIVEN_UP = 1;
 
     private final Channel channel;
@@ -25,12 +26,16 @@ public final class FrameLane {
         this.pump = new DataPump(channel, this::finishIfDone);
     }
 
-    /** All requests of a TCP connection. */
+    /**
+ * Returns a lane for all requests of a TCP connection.
+ */
     public static FrameLane ofConnection(Channel channel) {
         return new FrameLane(channel, false);
     }
 
-    /** One request on a stream of its own. */
+    /**
+ * Returns a lane for one request on its own QUIC stream.
+ */
     public static FrameLane ofRequest(QuicStreamChannel channel) {
         return new FrameLane(channel, true);
     }
@@ -39,7 +44,9 @@ public final class FrameLane {
         return ofOneRequest;
     }
 
-    /** Sends a frame. One that carries bytes belongs to the {@link #pump}. */
+    /**
+ * Sends a frame. DATA frames must go through the {@link #pump} instead.
+ */
     public void say(Frame frame) {
         if (!ofOneRequest) {
             var _ = channel.writeAndFlush(frame, channel.voidPromise());
@@ -62,32 +69,33 @@ public final class FrameLane {
         return channel.alloc();
     }
 
-    /** False from {@link #abort} on, though a TCP connection may take a moment to close. */
+    /**
+ * Returns false as soon as {@link #abort} is called, even if the TCP connection is still closing.
+ */
     public boolean isOpen() {
         return !aborted && channel.isOpen();
     }
 
-    /** Bytes the peer has left unread, as far as this end knows; 0 while it takes what is sent. */
+    /**
+ * Returns the outbound backlog caused by a slow peer, or 0 while the channel is writable.
+ */
     public long bytesUnread() {
         return channel.bytesBeforeWritable();
     }
 
     /**
-     * The request is over: a lane of one request ends our half once all that was said is out. A
-     * lane of a connection goes on.
-     */
+ * Signals the end of a request. A single-request lane shuts down its output after all pending writes. A TCP lane stays open.
+ */
     public void finish() {
         finishing = ofOneRequest;
         finishIfDone();
     }
 
     private void finishIfDone() {
-        // QUIC's end of stream would overtake what waits for room
+        // Wait for pending writes, because QUIC's FIN would overtake writes blocked by flow control.
         if (finishing && framesPending == 0 && pump.idle()) {
             finishing = false;
-            // Not from within the reading of this stream: the library takes a stream whose bytes
-            // are all acknowledged for complete once it has read the peer's end, and then forgets
-            // it together with an end of ours that was not sent yet.
+            // Defer this until the current read has finished. The library considers a stream complete once its bytes are acknowledged and it has read the peer's FIN, and then discards it along with our unsent FIN.
             channel.eventLoop().execute(this::endOutput);
         }
     }
@@ -100,7 +108,9 @@ public final class FrameLane {
         }
     }
 
-    /** Ends the lane at once: the stream, or the whole TCP connection. */
+    /**
+ * Immediately closes the QUIC stream or the entire TCP connection.
+ */
     public void abort() {
         if (aborted) {
             return;

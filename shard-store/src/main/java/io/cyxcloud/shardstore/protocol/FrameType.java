@@ -3,9 +3,11 @@ package io.cyxcloud.shardstore.protocol;
 import io.cyxcloud.events.trace.TraceContext;
 import org.jspecify.annotations.Nullable;
 
-/** Kinds of frames with their codes and body sizes in bytes. Codes are never reused. */
+/**
+ * Frame types with their wire codes and body size limits in bytes. Codes are never reused.
+ */
 enum FrameType {
-    HELLO(1, 20, 256), // longer than we know: fields of a later version, ignored
+    HELLO(1, 20, 256), // A longer HELLO has fields of a later version, which are ignored.
     PUT_BEGIN(2, 60, 60),
     DATA(3, 1, FrameFormat.BODY_SIZE_BYTES_MAX),
     PUT_OK(4, 0, 0),

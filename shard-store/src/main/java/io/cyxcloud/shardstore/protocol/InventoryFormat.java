@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Bodies of the frames about inventories and health; the layouts are in {@link FrameFormat}. */
+/**
+ * Encodes and decodes the bodies of list and health frames. {@link FrameFormat} documents the layouts.
+ */
 final class InventoryFormat {
     private static final int SHARD_SIZE_BYTES = 24;
 
@@ -68,7 +70,9 @@ final class InventoryFormat {
         return new ShardPage(shards, more == 1);
     }
 
-    /** All but the reason, which follows. */
+    /**
+ * Writes every field except the reason, which the caller appends.
+ */
     static void writeHealth(ByteBuf out, NodeReport health) {
         out.writeByte(health.level().code()).writeZero(3).writeInt(health.requestsInFlight());
         out.writeLong(health.capacityBytes()).writeLong(health.usedBytes());

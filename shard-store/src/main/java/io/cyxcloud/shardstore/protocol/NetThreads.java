@@ -18,8 +18,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Event loops that servers and clients of one process share: epoll where it loads, NIO elsewhere.
- * Thread-safe. Whoever makes it closes it, after everything that runs on it.
+ * Event loops shared by the servers and clients of a process. Uses epoll if available and NIO otherwise. Thread-safe. The creator must close it after all of its users.
  */
 public final class NetThreads implements AutoCloseable {
     public static final int THREADS_MAX = 64;
@@ -27,8 +26,9 @@ public final class NetThreads implements AutoCloseable {
     private final EventLoopGroup group;
 
     /**
-     * @param threads 1 to {@value #THREADS_MAX}; two saturate a 10 Gbit/s link with TLS
-     */
+ * Starts the event loops.
+ * @param threads 1 to {@value #THREADS_MAX}; two saturate a 10 Gbit/s link with TLS
+ */
     public NetThreads(int threads, String name) {
         if (threads < 1 || threads > THREADS_MAX) {
             throw new IllegalArgumentException("threads " + threads + ": expected 1..64");
@@ -55,7 +55,9 @@ public final class NetThreads implements AutoCloseable {
         return Epoll.isAvailable() ? EpollDatagramChannel.class : NioDatagramChannel.class;
     }
 
-    /** Stops the loops; waits for what they are doing for at most 5 s. */
+    /**
+ * Stops the event loops, waiting at most 5 s for running tasks.
+ */
     @Override
     public void close() {
         group.shutdownGracefully(0, CLOSE_WAIT_MS_MAX, TimeUnit.MILLISECONDS)

@@ -1,22 +1,29 @@
 package io.cyxcloud.shardstore.protocol;
 
 /**
- * How a node says it is.
- *
- * @param reason empty when sound
- * @param requestsInFlight being served
- * @param capacityBytes that it may store
- * @param usedBytes of those
+ * A node's self-reported health.
+ * @param reason empty if the node is healthy
+ * @param requestsInFlight number of requests being served
+ * @param capacityBytes total capacity
+ * @param usedBytes used capacity
  */
 public record NodeReport(
         Level level, String reason, int requestsInFlight, long capacityBytes, long usedBytes) {
-    /** What it can do. */
+    /**
+ * The node's health level.
+ */
     public enum Level {
-        /** Everything. */
+        /**
+ * Fully operational.
+ */
         SOUND(0),
-        /** It answers, with a restriction: a full disk takes no shards and serves reads. */
+        /**
+ * Operational with a restriction. For example, a full disk serves reads but accepts no shards.
+ */
         DEGRADED(1),
-        /** Its disk cannot be used. */
+        /**
+ * The node's storage is unusable.
+ */
         FAILED(2);
 
         private final int code;
@@ -25,12 +32,16 @@ public record NodeReport(
             this.code = code;
         }
 
-        /** The number in a frame; never reused for another meaning. */
+        /**
+ * Returns the wire code. Codes are never reused.
+ */
         public int code() {
             return code;
         }
 
-        /** The level with this code; a code from the future is {@link #DEGRADED}. */
+        /**
+ * Returns the level for a code. Unknown codes map to {@link #DEGRADED}.
+ */
         static Level ofCode(int code) {
             return switch (code) {
                 case 0 -> SOUND;
@@ -43,8 +54,7 @@ public record NodeReport(
     public NodeReport {
         if (requestsInFlight < 0 || capacityBytes < 0 || usedBytes < 0) {
             throw new IllegalArgumentException(
-                    "health of %d requests, %d bytes, %d used"
-                            .formatted(requestsInFlight, capacityBytes, usedBytes));
+                    "negative value in health report: %d requests, %d bytes, %d used".formatted(requestsInFlight, capacityBytes, usedBytes));
         }
     }
 }

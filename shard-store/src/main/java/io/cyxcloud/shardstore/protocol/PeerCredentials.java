@@ -22,22 +22,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a process shows its peers and whom it lets in, for TCP and QUIC alike, following its files:
- * when one of them changes, connections made from then on use the new ones, and those that exist go
- * on. Files that cannot be used (half written, of different pairs) leave everything as it is and
- * are tried again.
- *
- * <p>Thread-safe. The files' times are looked at when a connection is made, at most once in half a
- * second: four calls of the kernel, so event loops may do it.
+ * The TLS identity and trust settings of a process, for both TCP and QUIC. Reloads its files when they change: new connections use the new credentials, and existing ones continue. Unusable files (partially written or mismatched) are ignored and retried later.
+ * 
+ * <p>Thread-safe. File timestamps are checked when a connection is made, at most every half second. This takes four system calls, which is acceptable on an event loop.
  */
 public final class PeerCredentials {
     private static final Logger LOG = LoggerFactory.getLogger(PeerCredentials.class);
     private static final long CHECK_PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** The application protocol that QUIC requires both ends to name. */
+    /**
+ * The ALPN protocol name, which QUIC requires from both ends.
+ */
     private static final String PROTOCOL = "cyx-shards";
 
-    /** Which end of connections it is for. */
     private enum Side {
         SERVER,
         CLIENT
@@ -60,32 +57,39 @@ public final class PeerCredentials {
     }
 
     /**
-     * For the side that listens.
-     *
-     * @param refusals told of each certificate that is refused, on any thread
-     * @throws IOException when a file cannot be used
-     */
+ * Loads server credentials.
+ * @param refusals receives the reason for each rejected certificate, on any thread
+ * @throws IOException if a file is unusable
+ */
     public static PeerCredentials server(TlsFiles files, Consumer<PeerRefusal> refusals)
             throws IOException {
         return new PeerCredentials(files, Side.SERVER, refusals);
     }
 
-    /** For the side that connects. Throws IOException when a file cannot be used. */
+    /**
+ * Loads client credentials. Throws IOException if a file is unusable.
+ */
     public static PeerCredentials client(TlsFiles files) throws IOException {
         return new PeerCredentials(files, Side.CLIENT, _ -> {});
     }
 
-    /** Whether QUIC's native library is there. */
+    /**
+ * Returns whether the native QUIC library is available.
+ */
     public static boolean speaksQuic() {
         return Quic.isAvailable();
     }
 
-    /** The end of a TCP connection. */
+    /**
+ * Returns a TLS handler for a TCP connection.
+ */
     public SslHandler newHandler(ByteBufAllocator alloc) {
         return current().tcp().newHandler(alloc);
     }
 
-    /** The end of a TCP connection to whom the name means, see {@link ServerName}. */
+    /**
+ * Returns a TLS handler for a TCP connection that sends the given SNI name. See {@link ServerName}.
+ */
     public SslHandler newHandler(ByteBufAllocator alloc, String serverName) {
         SslHandler handler = newHandler(alloc);
         SSLParameters parameters = handler.engine().getSSLParameters();
@@ -94,16 +98,20 @@ public final class PeerCredentials {
         return handler;
     }
 
-    /** The end of a QUIC connection; throws IllegalStateException unless {@link #speaksQuic}. */
+    /**
+ * Returns a TLS engine for a QUIC connection. Throws IllegalStateException unless {@link #speaksQuic}.
+ */
     public QuicSslEngine newQuicEngine(ByteBufAllocator alloc) {
         QuicSslContext quic = current().quic();
         if (quic == null) {
-            throw new IllegalStateException("QUIC's native library is not there");
+            throw new IllegalStateException("the native QUIC library is not available");
         }
         return quic.newEngine(alloc);
     }
 
-    /** Whether the authority has revoked the certificate by now. */
+    /**
+ * Returns whether the certificate is on the CA's current revocation list.
+ */
     public boolean isRevoked(X509Certificate certificate) {
         return current().snapshot().isRevoked(certificate);
     }
@@ -121,10 +129,10 @@ public final class PeerCredentials {
         try {
             if (!loaded.snapshot().isCurrent()) {
                 loaded = load();
-                LOG.info("TLS files of {} are in use anew", files.certificate());
+                LOG.info("reloaded the TLS files of {}", files.certificate());
             }
         } catch (IOException e) {
-            LOG.warn("TLS files changed and cannot be used: {}", e.getMessage());
+            LOG.warn("changed TLS files are unusable, keeping the previous ones: {}", e.getMessage());
         }
     }
 

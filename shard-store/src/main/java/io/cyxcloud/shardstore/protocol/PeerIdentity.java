@@ -7,10 +7,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Who is at the other end, as the one {@code cyx://ROLE/NAME} URI in the subject alternative names
- * of its certificate says. Immutable.
- *
- * @param name 1 to 63 of {@code a-z 0-9 -}; of a node, its node id
+ * A peer's identity, from the single {@code cyx://ROLE/NAME} URI in its certificate's subject alternative names. Immutable.
+ * @param name 1 to 63 characters of {@code a-z 0-9 -}; for a node, its node id
  */
 public record PeerIdentity(PeerRole role, String name) {
     private static final String SCHEME = "cyx://";
@@ -24,7 +22,9 @@ public record PeerIdentity(PeerRole role, String name) {
         }
     }
 
-    /** Parses {@code cyx://ROLE/NAME}; throws IllegalArgumentException when it is not that. */
+    /**
+ * Parses {@code cyx://ROLE/NAME}. Throws IllegalArgumentException for any other format.
+ */
     public static PeerIdentity parse(String uri) {
         int slash = uri.indexOf('/', SCHEME.length());
         if (!uri.startsWith(SCHEME) || slash < 0) {
@@ -35,9 +35,8 @@ public record PeerIdentity(PeerRole role, String name) {
     }
 
     /**
-     * The identity in a certificate, which must already be verified. Throws {@link ShardException}
-     * (REFUSED) unless the certificate has exactly one {@code cyx:} URI, and a well-formed one.
-     */
+ * Extracts the identity from an already verified certificate. Throws {@link ShardException} (REFUSED) unless the certificate has exactly one {@code cyx:} URI and it is well-formed.
+ */
     public static PeerIdentity of(X509Certificate certificate) {
         try {
             Collection<List<?>> names = certificate.getSubjectAlternativeNames();

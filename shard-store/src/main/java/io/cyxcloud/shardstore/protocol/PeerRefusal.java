@@ -5,22 +5,38 @@ import java.security.cert.CertificateNotYetValidException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
-/** Why a peer was not let in. */
+/**
+ * The reason that a peer was rejected.
+ */
 public enum PeerRefusal {
-    /** It showed no certificate. */
+    /**
+ * The peer presented no certificate.
+ */
     NO_CERTIFICATE,
-    /** Its certificate has run out or does not count yet. */
+    /**
+ * The certificate has expired or is not yet valid.
+ */
     EXPIRED,
-    /** The authority has revoked its certificate. */
+    /**
+ * The CA has revoked the certificate.
+ */
     REVOKED,
-    /** Its certificate is of another authority, or broken. */
+    /**
+ * The certificate is invalid or was issued by another CA.
+ */
     UNTRUSTED,
-    /** Its certificate names no process of a cluster. */
+    /**
+ * The certificate has no valid cluster identity.
+ */
     NAMELESS,
-    /** The handshake ended otherwise: another protocol, too slow, the peer refused us. */
+    /**
+ * The handshake failed for another reason, such as a wrong protocol, a timeout or rejection by the peer.
+ */
     HANDSHAKE;
 
-    /** A certificate that was revoked. */
+    /**
+ * Signals a revoked certificate.
+ */
     static final class RevokedException extends java.security.cert.CertificateException {
         private static final long serialVersionUID = 1;
 
@@ -29,7 +45,9 @@ public enum PeerRefusal {
         }
     }
 
-    /** The reason in a handshake's failure. */
+    /**
+ * Classifies a handshake failure.
+ */
     public static PeerRefusal of(@Nullable Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof RevokedException) {

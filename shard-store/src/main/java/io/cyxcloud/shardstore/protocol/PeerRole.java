@@ -2,17 +2,23 @@ package io.cyxcloud.shardstore.protocol;
 
 import java.util.Locale;
 
-/** What a process is, as its certificate says, and so what it may ask of a storage node. */
+/**
+ * The role in a process's certificate, which determines its permissions on storage nodes.
+ */
 public enum PeerRole {
     NODE,
     GATEWAY,
     PLACEMENT,
     REPAIR,
     OPERATOR,
-    /** Brings others together, and may ask for nothing. */
+    /**
+ * Forwards connections and has no shard permissions.
+ */
     RELAY;
 
-    /** Whether the role may store shards. */
+    /**
+ * Returns whether the role may store shards.
+ */
     public boolean mayPut() {
         return switch (this) {
             case NODE, GATEWAY, REPAIR -> true;
@@ -20,7 +26,9 @@ public enum PeerRole {
         };
     }
 
-    /** Whether the role may read shards and ask about them. */
+    /**
+ * Returns whether the role may read and stat shards.
+ */
     public boolean mayGet() {
         return switch (this) {
             case NODE, GATEWAY, REPAIR, OPERATOR -> true;
@@ -28,7 +36,9 @@ public enum PeerRole {
         };
     }
 
-    /** Whether the role may have shards deleted. */
+    /**
+ * Returns whether the role may delete shards.
+ */
     public boolean mayDelete() {
         return switch (this) {
             case PLACEMENT, REPAIR, OPERATOR -> true;
@@ -36,7 +46,9 @@ public enum PeerRole {
         };
     }
 
-    /** Whether the role may list what a node holds and have it verified. */
+    /**
+ * Returns whether the role may list and verify shards.
+ */
     public boolean mayInspect() {
         return switch (this) {
             case NODE, PLACEMENT, REPAIR, OPERATOR -> true;
@@ -44,12 +56,16 @@ public enum PeerRole {
         };
     }
 
-    /** The role as in {@code cyx://ROLE/NAME}: lower case. */
+    /**
+ * Returns the lower-case name used in {@code cyx://ROLE/NAME}.
+ */
     public String text() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** Throws IllegalArgumentException when the text names no role. */
+    /**
+ * Parses a lower-case role name. Throws IllegalArgumentException if it is unknown.
+ */
     public static PeerRole parse(String text) {
         for (PeerRole role : values()) {
             if (role.text().equals(text)) {

@@ -18,25 +18,26 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 /**
- * Mutual TLS 1.3 between processes: both ends show a certificate of the cluster CA. Names are not
- * host names: each end reads the other's {@link PeerIdentity} after the handshake and decides.
- * BoringSSL does the work where its native library loads, the JDK elsewhere.
- *
- * <p>A certificate with an extended key usage needs both serverAuth and clientAuth, since a node is
- * also a client of nodes. Keys are PKCS#8 PEM.
+ * Mutual TLS 1.3 between processes, with certificates from the cluster CA. Host names are not verified. Each end instead checks the other's {@link PeerIdentity} after the handshake. Uses BoringSSL if its native library is available and the JDK otherwise.
+ * 
+ * <p>A certificate with an extended key usage needs both serverAuth and clientAuth, because nodes are also clients of other nodes. Keys are PKCS#8 PEM.
  */
 public final class PeerTls {
     private static final String VERSION = "TLSv1.3";
 
     private PeerTls() {}
 
-    /** For the side that listens. Throws IOException when a file is unreadable or not PEM. */
+    /**
+ * Returns a server context. Throws IOException if a file is unreadable or not PEM.
+ */
     public static SslContext server(TlsFiles files) throws IOException {
         TlsSnapshot read = TlsSnapshot.read(files);
         return server(read, PeerTrust.of(read, _ -> {}));
     }
 
-    /** For the side that connects. Throws IOException when a file is unreadable or not PEM. */
+    /**
+ * Returns a client context. Throws IOException if a file is unreadable or not PEM.
+ */
     public static SslContext client(TlsFiles files) throws IOException {
         TlsSnapshot read = TlsSnapshot.read(files);
         return client(read, PeerTrust.of(read, _ -> {}));
@@ -53,7 +54,7 @@ public final class PeerTls {
         return build(
                 SslContextBuilder.forClient()
                         .keyManager(files.key(), files.chain())
-                        // The identity check takes its place.
+                        // The peer identity check replaces host name verification.
                         .endpointIdentificationAlgorithm(null),
                 trust);
     }
@@ -64,14 +65,16 @@ public final class PeerTls {
                         .sslProvider(OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK)
                         .protocols(VERSION)
                         .build();
-        // Connections are few and long; each shows its certificate afresh instead of resuming.
+        // Connections are few and long-lived, so disable resumption and verify the certificate every time.
         if (context.sessionContext() instanceof OpenSslSessionContext sessions) {
             sessions.setSessionCacheEnabled(false);
         }
         return context;
     }
 
-    /** The certificate the other end has shown; throws {@link ShardException} (REFUSED). */
+    /**
+ * Returns the peer's certificate. Throws {@link ShardException} (REFUSED) if there is none.
+ */
     public static X509Certificate certificate(SSLSession session) {
         try {
             if (session.getPeerCertificates()[0] instanceof X509Certificate certificate) {
@@ -83,12 +86,16 @@ public final class PeerTls {
         }
     }
 
-    /** Who the other end of a finished handshake is; throws {@link ShardException} (REFUSED). */
+    /**
+ * Returns the peer's identity after a handshake. Throws {@link ShardException} (REFUSED) if it has none.
+ */
     public static PeerIdentity peer(SSLSession session) {
         return PeerIdentity.of(certificate(session));
     }
 
-    /** Who we are, by our own certificate. */
+    /**
+ * Returns the identity in this process's own certificate.
+ */
     public static PeerIdentity self(TlsFiles files) throws IOException {
         return PeerIdentity.of(certificate(files));
     }

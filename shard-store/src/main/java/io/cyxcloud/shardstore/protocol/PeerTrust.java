@@ -15,8 +15,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Trusts what the cluster's authority has issued and not revoked, as its files said at one moment.
- * Immutable: new files make a new one.
+ * Trusts certificates that the cluster CA has issued and not revoked, according to one snapshot of the TLS files. Immutable.
  */
 final class PeerTrust extends X509ExtendedTrustManager {
     private final X509TrustManager chains;
@@ -30,10 +29,9 @@ final class PeerTrust extends X509ExtendedTrustManager {
     }
 
     /**
-     * Of the authority in the files.
-     *
-     * @param refusals told of each certificate that is refused
-     */
+ * Creates a trust manager for the CA in the snapshot.
+ * @param refusals receives the reason for each rejected certificate
+ */
     static PeerTrust of(TlsSnapshot files, Consumer<PeerRefusal> refusals) throws IOException {
         try {
             KeyStore store = KeyStore.getInstance("PKCS12");
@@ -48,7 +46,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
             }
             throw new IOException("no X.509 trust manager");
         } catch (GeneralSecurityException e) {
-            throw new IOException("trust of the authority: " + e.getMessage(), e);
+            throw new IOException("cannot load the CA certificate as a trust anchor: " + e.getMessage(), e);
         }
     }
 

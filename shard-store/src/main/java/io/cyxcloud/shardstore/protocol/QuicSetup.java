@@ -17,29 +17,35 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What both ends of QUIC set up alike. Sending is segmented by the kernel (UDP_SEGMENT), which is
- * what makes QUIC usable at all; receiving is not coalesced (UDP_GRO made it ten times slower), but
- * several datagrams are taken by one call.
+ * QUIC settings shared by client and server. Sends use kernel segmentation offload (UDP_SEGMENT), without which QUIC is too slow. Receives are batched but not coalesced, because UDP_GRO was ten times slower.
  */
 public final class QuicSetup {
-    /** Unread bytes of a connection and of a stream that the peer may have under way at first. */
+    /**
+ * Initial flow control windows of a connection and of a stream.
+ */
     private static final int CONNECTION_WINDOW_BYTES = 16 * 1024 * 1024;
 
     private static final int STREAM_WINDOW_BYTES = 2 * 1024 * 1024;
 
-    /** Datagrams of the largest size that one call receives. */
+    /**
+ * Number of maximum-size datagrams that one system call can receive.
+ */
     private static final int DATAGRAMS_A_CALL = 16;
 
     private static final int SOCKET_BUFFER_BYTES = 4 * 1024 * 1024;
 
-    /** On one machine and in one datacenter nothing is gained by delaying acknowledgements. */
+    /**
+ * Delayed acknowledgements bring no benefit within a machine or datacenter.
+ */
     private static final int ACK_DELAY_MS_MAX = 5;
 
     private static final int REASON_CHARS_MAX = 200;
 
     private QuicSetup() {}
 
-    /** A UDP socket; the kernel may grant smaller buffers than asked for. */
+    /**
+ * Configures a UDP socket. The kernel may grant smaller buffers than requested.
+ */
     @SuppressWarnings("deprecation") // Netty has no other way to size a datagram socket's reads
     public static void socket(Bootstrap socket, NetThreads threads) {
         AbstractBootstrap<?, ?> options = socket.channel(threads.datagramChannelType());
@@ -55,7 +61,9 @@ public final class QuicSetup {
         }
     }
 
-    /** Windows, sizes and congestion control. */
+    /**
+ * Configures flow control windows, datagram sizes and acknowledgement delay.
+ */
     public static void transport(QuicCodecBuilder<?> codec, int datagramBytes) {
         codec.initialMaxData(CONNECTION_WINDOW_BYTES)
                 .initialMaxStreamDataBidirectionalLocal(STREAM_WINDOW_BYTES)
@@ -66,14 +74,18 @@ public final class QuicSetup {
                 .activeMigration(false);
     }
 
-    /** For as many datagrams of this size as one call may send. */
+    /**
+ * Returns an allocator that batches as many datagrams of this size as one system call can send.
+ */
     public static SegmentedDatagramPacketAllocator segments(int datagramBytes) {
         return Epoll.isAvailable()
                 ? EpollQuicUtils.newSegmentedAllocator(DatagramSizes.segments(datagramBytes))
                 : SegmentedDatagramPacketAllocator.NONE;
     }
 
-    /** Once the handshake is done: the peer's size may be smaller than ours. */
+    /**
+ * Adapts segmentation after the handshake if the peer's datagram size is smaller.
+ */
     public static void segmentsFor(QuicChannel quic, int datagramBytes) {
         QuicTransportParameters peer = quic.peerTransportParameters();
         if (peer != null && peer.maxUdpPayloadSize() < datagramBytes) {
@@ -84,7 +96,9 @@ public final class QuicSetup {
         }
     }
 
-    /** Ends a connection, with the reason for the peer. */
+    /**
+ * Closes a connection and sends the reason to the peer.
+ */
     public static void close(QuicChannel quic, ShardFailure failure, String message) {
         String reason = message.substring(0, Math.min(message.length(), REASON_CHARS_MAX));
         var _ =

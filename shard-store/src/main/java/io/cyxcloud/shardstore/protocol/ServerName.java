@@ -5,12 +5,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names that a client says in clear when TLS begins (SNI, RFC 6066), so that a relay knows who is
- * meant. Nobody looks them up, and nothing is trusted for them: who answers is told by its
- * certificate.
+ * The SNI names (RFC 6066) that a client sends in clear text so that a relay can route the connection. They are never resolved or trusted; only the certificate identifies a peer.
  */
 public final class ServerName {
-    /** A relay itself, and not one of its nodes. */
+    /**
+ * Addresses the relay itself rather than one of its nodes.
+ */
     public static final String RELAY = "relay.cyxcloud.internal";
 
     private static final String OF_NODES = ".node.cyxcloud.internal";
@@ -21,7 +21,9 @@ public final class ServerName {
         return node.value() + OF_NODES;
     }
 
-    /** The node that a name means; empty when it means none. */
+    /**
+ * Returns the node that a name addresses, if any.
+ */
     public static Optional<NodeId> node(@Nullable String name) {
         if (name == null || !name.endsWith(OF_NODES)) {
             return Optional.empty();

@@ -3,7 +3,9 @@ package io.cyxcloud.shardstore.protocol;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** A shard request that failed, for a {@link ShardFailure} the caller can act on. */
+/**
+ * Signals a failed shard request, with a {@link ShardFailure} that the caller can act on.
+ */
 public final class ShardException extends RuntimeException {
     private static final long serialVersionUID = 1;
     private final ShardFailure failure;
@@ -19,8 +21,9 @@ public final class ShardException extends RuntimeException {
     }
 
     /**
-     * @param retryAfterMs milliseconds after which trying again is worthwhile, 0 when not known
-     */
+ * Creates an exception with a retry hint.
+ * @param retryAfterMs suggested retry delay in milliseconds, or 0 if unknown
+ */
     public ShardException(
             ShardFailure failure, String message, int retryAfterMs, @Nullable Throwable cause) {
         super(failure + ": " + message, cause);
@@ -29,7 +32,9 @@ public final class ShardException extends RuntimeException {
         this.retryAfterMs = Math.max(0, retryAfterMs);
     }
 
-    /** The failure of a future, unwrapped; what is no ShardException counts as UNAVAILABLE. */
+    /**
+ * Unwraps the failure of a future. Other exception types are mapped to UNAVAILABLE.
+ */
     public static ShardException of(Throwable failure) {
         Throwable cause = failure;
         while (cause instanceof CompletionException && cause.getCause() != null) {
@@ -44,12 +49,16 @@ public final class ShardException extends RuntimeException {
         return failure;
     }
 
-    /** The message without the failure's name. */
+    /**
+ * Returns the message without the failure name.
+ */
     public String reason() {
         return reason;
     }
 
-    /** Milliseconds after which trying again is worthwhile, 0 when not known. */
+    /**
+ * Returns the suggested retry delay in milliseconds, or 0 if unknown.
+ */
     public int retryAfterMs() {
         return retryAfterMs;
     }

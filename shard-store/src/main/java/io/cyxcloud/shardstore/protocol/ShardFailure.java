@@ -1,22 +1,38 @@
 package io.cyxcloud.shardstore.protocol;
 
-/** Why a shard request failed, as it travels in an ERROR frame (by {@link #code()}). */
+/**
+ * The reason that a shard request failed. ERROR frames carry its {@link #code()}.
+ */
 public enum ShardFailure {
     /** The node does not hold the shard. */
     NOT_FOUND(1),
-    /** Bytes do not match their hash or checksum, on disk or on arrival. */
+    /**
+ * Data does not match its hash or checksum, on disk or on arrival.
+ */
     CORRUPT(2),
-    /** A limit of the node or of the client is reached; try again after the hint, or elsewhere. */
+    /**
+ * A node or client limit was reached. Retry after the suggested delay or on another node.
+ */
     BUSY(3),
-    /** The node has no room for the shard. */
+    /**
+ * The node has no space for the shard.
+ */
     DISK_FULL(4),
-    /** No connection, a broken one, or a node that is shutting down or whose disk failed. */
+    /**
+ * The connection failed, the node is shutting down, or its disk has failed.
+ */
     UNAVAILABLE(5),
-    /** No answer in time. The request may still take effect on the node. */
+    /**
+ * No response arrived in time. The request may still take effect on the node.
+ */
     TIMEOUT(6),
-    /** The peer broke the protocol. */
+    /**
+ * The peer violated the protocol.
+ */
     PROTOCOL(7),
-    /** The peer may not do this, or the request makes no sense (a range outside the shard). */
+    /**
+ * The request is not permitted or is invalid, such as a range outside the shard.
+ */
     REFUSED(8);
 
     private final int code;
@@ -25,12 +41,16 @@ public enum ShardFailure {
         this.code = code;
     }
 
-    /** The number in an ERROR frame, 1 to 8; never reused for another meaning. */
+    /**
+ * Returns the wire code, 1 to 8. Codes are never reused.
+ */
     public int code() {
         return code;
     }
 
-    /** The failure with this code; a code from the future is {@link #PROTOCOL}. */
+    /**
+ * Returns the failure for a code. Unknown codes map to {@link #PROTOCOL}.
+ */
     public static ShardFailure ofCode(int code) {
         return switch (code) {
             case 1 -> NOT_FOUND;

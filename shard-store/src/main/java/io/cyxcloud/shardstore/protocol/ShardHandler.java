@@ -6,45 +6,44 @@ import io.netty.buffer.ByteBuf;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What a server asks of the node behind it. Called on event loops, so it must not block; may be
- * called from several threads at once. The server has checked the caller's role. Failures complete
- * the future with a {@link ShardException}; anything else counts as UNAVAILABLE.
+ * The storage operations behind a shard server. Methods are called concurrently on event loops and must not block. The server has already checked the caller's role. Futures should fail with a {@link ShardException}; other exceptions are treated as UNAVAILABLE.
  */
 public interface ShardHandler {
     /**
-     * Stores a shard; completes when it is durable.
-     *
-     * @param payload the whole shard (direct memory, possibly pooled); the handler owns one
-     *     reference and releases it on every path, by the time the future completes
-     * @param blake3 the hash the sender claims; the handler compares it (CORRUPT when it differs)
-     */
+ * Stores a shard. The future completes when the shard is durable.
+ * @param payload the entire shard in direct, possibly pooled memory; the handler owns one reference and must release it before the future completes
+ * @param blake3 the sender's hash; the handler verifies it and fails with CORRUPT on a mismatch
+ */
     CompletableFuture<Void> put(PeerIdentity from, ShardId id, ByteBuf payload, Bytes blake3);
 
     /**
-     * Reads the blocks that cover a range. NOT_FOUND without the shard, CORRUPT when the stored
-     * bytes fail their check, REFUSED when the range is not inside the shard.
-     */
+ * Reads the blocks that cover a range. Fails with NOT_FOUND if the shard is absent, CORRUPT on a checksum mismatch and REFUSED if the range is outside the shard.
+ */
     CompletableFuture<ShardSlice> get(PeerIdentity from, ShardId id, int offset, int lengthBytes);
 
-    /** Size and hash; NOT_FOUND without the shard. */
+    /**
+ * Returns a shard's size and hash. Fails with NOT_FOUND if the shard is absent.
+ */
     CompletableFuture<ShardStat> stat(PeerIdentity from, ShardId id);
 
-    /** Forgets a shard; completes when that is durable, also when there was none. */
+    /**
+ * Deletes a shard. Completes when the deletion is durable or the shard does not exist.
+ */
     CompletableFuture<Void> delete(PeerIdentity from, ShardId id);
 
-    /** The next shards of a range, at most {@code countMax} (1 to 4,096) of them. */
+    /**
+ * Lists the first {@code countMax} (1 to 4,096) shards of a range.
+ */
     CompletableFuture<ShardPage> list(PeerIdentity from, ShardRange range, int countMax);
 
     /**
-     * Reads a shard from the disk and compares it with its checksums and its hash: CORRUPT when it
-     * differs, NOT_FOUND without it.
-     */
+ * Reads a shard from disk and verifies its checksums and hash. Fails with CORRUPT on a mismatch and NOT_FOUND if the shard is absent.
+ */
     CompletableFuture<ShardStat> verify(PeerIdentity from, ShardId id);
 
     /**
-     * How the node is.
-     *
-     * @param requestsInFlight of the server, to be passed on
-     */
+ * Returns the node's health.
+ * @param requestsInFlight the server's in-flight request count, to include in the report
+ */
     CompletableFuture<NodeReport> health(int requestsInFlight);
 }

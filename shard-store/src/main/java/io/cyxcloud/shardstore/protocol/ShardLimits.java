@@ -1,20 +1,27 @@
 package io.cyxcloud.shardstore.protocol;
 
-/** Numbers both ends and the disk format agree on. */
+/**
+ * Size constants shared by the client, the server and the disk format.
+ */
 public final class ShardLimits {
-    /** Bytes one CRC32C covers: the unit of checked reads. */
+    /**
+ * Bytes covered by one CRC32C, and so the unit of verified reads.
+ */
     public static final int BLOCK_SIZE_BYTES = 64 * 1024;
 
-    /** A BLAKE3 digest. */
+    /**
+ * Size of a BLAKE3 digest.
+ */
     public static final int HASH_SIZE_BYTES = 32;
 
     /**
-     * Largest payload of a shard: a 64 MiB chunk cut for RS(10,4) with its segment tags makes 6.5
-     * MiB, for RS(4,2) 16.1 MiB. The next power of two leaves room and still fits one buffer.
-     */
+ * Maximum shard payload. A 64 MiB chunk with its segment tags yields 6.5 MiB shards with RS(10,4) and 16.1 MiB shards with RS(4,2). The next power of two leaves headroom and still fits in one buffer.
+ */
     public static final int SHARD_SIZE_BYTES_MAX = 32 * 1024 * 1024;
 
-    /** Most shards in one page of an inventory: a page fits in one frame. */
+    /**
+ * Maximum shards per inventory page, chosen so that a page fits in one frame.
+ */
     public static final int PAGE_SHARDS_MAX = 4_096;
 
     static {
@@ -23,7 +30,9 @@ public final class ShardLimits {
 
     private ShardLimits() {}
 
-    /** Blocks that {@code sizeBytes} bytes from a block boundary on touch. */
+    /**
+ * Returns the number of blocks spanned by {@code sizeBytes} bytes that start at a block boundary.
+ */
     public static int blockCount(int sizeBytes) {
         return (sizeBytes + BLOCK_SIZE_BYTES - 1) / BLOCK_SIZE_BYTES;
     }

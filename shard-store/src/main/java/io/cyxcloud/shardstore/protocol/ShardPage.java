@@ -4,10 +4,9 @@ import io.cyxcloud.events.value.ShardId;
 import java.util.List;
 
 /**
- * Some consecutive shards of an inventory, at most {@link ShardLimits#PAGE_SHARDS_MAX}.
- *
- * @param shards in {@link ShardRange#ORDER}
- * @param more whether the range goes on behind the last of them
+ * One page of an inventory, with at most {@link ShardLimits#PAGE_SHARDS_MAX} shards.
+ * @param shards sorted by {@link ShardRange#ORDER}
+ * @param more whether the range has further shards
  */
 public record ShardPage(List<Entry> shards, boolean more) {
     public ShardPage {
@@ -16,10 +15,12 @@ public record ShardPage(List<Entry> shards, boolean more) {
             throw new IllegalArgumentException("page of " + shards.size() + " shards");
         }
         if (more && shards.isEmpty()) {
-            throw new IllegalArgumentException("an empty page that goes on");
+            throw new IllegalArgumentException("an empty page cannot have further pages");
         }
     }
 
-    /** One shard that the node says it holds. */
+    /**
+ * One shard in the node's inventory.
+ */
     public record Entry(ShardId id, ShardStat stat) {}
 }

@@ -9,14 +9,14 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * A part of a node's inventory, which is ordered by stream id (as unsigned bytes), chunk index and
- * shard index.
- *
- * @param after begins behind this shard; empty: at the very first
- * @param upTo ends with this shard; empty: with the very last
+ * A range of a node's inventory, which is sorted by stream id (as unsigned bytes), chunk index and shard index.
+ * @param after exclusive lower bound, or empty if unbounded
+ * @param upTo inclusive upper bound, or empty if unbounded
  */
 public record ShardRange(Optional<ShardId> after, Optional<ShardId> upTo) {
-    /** The order of an inventory. */
+    /**
+ * The sort order of an inventory.
+ */
     public static final Comparator<ShardId> ORDER =
             Comparator.<ShardId, UUID>comparing(
                             id -> id.chunk().stream().value(), ShardRange::compareUnsigned)
@@ -25,22 +25,25 @@ public record ShardRange(Optional<ShardId> after, Optional<ShardId> upTo) {
 
     private static final ShardRange ALL = new ShardRange(Optional.empty(), Optional.empty());
 
-    /** The whole inventory. */
+    /**
+ * Returns the unbounded range.
+ */
     public static ShardRange all() {
         return ALL;
     }
 
     /**
-     * The shards of some chunks of a stream.
-     *
-     * @param count at least 1
-     */
+ * Returns the range that covers consecutive chunks of a stream.
+ * @param count number of chunks, at least 1
+ */
     public static ShardRange ofChunks(StreamId stream, int first, int count) {
         int last = (int) Math.min(Integer.MAX_VALUE, (long) first + count - 1);
         return new ShardRange(before(stream, first), Optional.of(last(stream, last)));
     }
 
-    /** The greatest id below all shards of the chunk; empty when there is none. */
+    /**
+ * Returns the greatest id below all shards of the chunk, if there is one.
+ */
     private static Optional<ShardId> before(StreamId stream, int chunk) {
         if (chunk > 0) {
             return Optional.of(last(stream, chunk - 1));
@@ -58,7 +61,9 @@ public record ShardRange(Optional<ShardId> after, Optional<ShardId> upTo) {
         return new ShardId(new ChunkId(stream, chunk), RedundancyScheme.SHARDS_MAX - 1);
     }
 
-    /** What is left of the range behind a shard. */
+    /**
+ * Returns the remainder of this range after the given shard.
+ */
     public ShardRange behind(ShardId last) {
         return new ShardRange(Optional.of(last), upTo);
     }

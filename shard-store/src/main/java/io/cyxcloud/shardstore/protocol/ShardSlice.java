@@ -4,11 +4,9 @@ import io.netty.buffer.ByteBuf;
 import java.util.zip.CRC32C;
 
 /**
- * Whole consecutive 64 KiB blocks of a shard with their checksums: the answer to a read of a range
- * is the blocks that cover it, so that whoever receives them can check them again and then cut out
- * the range. Only the last block of the shard may be short. An empty range is no block at all.
- *
- * <p>Holds one reference of {@code blocks}, which the receiver of the slice releases.
+ * Consecutive complete 64 KiB blocks of a shard with their checksums. A range read returns the covering blocks so that the receiver can verify them before extracting the range. Only the shard's last block may be short. An empty range has no blocks.
+ * 
+ * <p>Owns one reference of {@code blocks}, which the receiver must release.
  */
 public final class ShardSlice {
     private final ByteBuf blocks;
@@ -16,12 +14,10 @@ public final class ShardSlice {
     private final int[] crcs;
 
     /**
-     * Takes over one reference of {@code blocks}.
-     *
-     * @param blocks readable bytes from {@code firstBlock * 64 KiB} of the shard on
-     * @param crcs CRC32C of each block, as stored with the shard (not computed from these bytes);
-     *     taken without a copy, the caller leaves it alone afterwards
-     */
+ * Creates a slice and takes over one reference of {@code blocks}.
+ * @param blocks the shard's bytes starting at offset {@code firstBlock * 64 KiB}
+ * @param crcs the stored CRC32C of each block, not recomputed from these bytes; the array is not copied and must not be modified
+ */
     public ShardSlice(ByteBuf blocks, int firstBlock, int[] crcs) {
         if (firstBlock < 0 || crcs.length != ShardLimits.blockCount(blocks.readableBytes())) {
             throw new IllegalArgumentException(
@@ -36,16 +32,17 @@ public final class ShardSlice {
         this.crcs = crcs;
     }
 
-    /** First block (from 0) that a read at byte {@code offset} needs. */
+    /**
+ * Returns the index of the block that contains byte {@code offset}.
+ */
     public static int firstBlockOf(int offset) {
         return offset / ShardLimits.BLOCK_SIZE_BYTES;
     }
 
     /**
-     * One past the last byte, in the shard, of the blocks that cover a range.
-     *
-     * @param shardSizeBytes payload bytes of the shard, at least {@code offset + lengthBytes}
-     */
+ * Returns the exclusive end offset of the blocks that cover a range.
+ * @param shardSizeBytes the shard's payload size, at least {@code offset + lengthBytes}
+ */
     public static int coverEnd(int offset, int lengthBytes, int shardSizeBytes) {
         if (lengthBytes == 0) {
             return firstBlockOf(offset) * ShardLimits.BLOCK_SIZE_BYTES;
@@ -54,7 +51,9 @@ public final class ShardSlice {
         return Math.min(end, shardSizeBytes);
     }
 
-    /** CRC32C of {@code lengthBytes} bytes at absolute index {@code index}. */
+    /**
+ * Returns the CRC32C of {@code lengthBytes} bytes at the absolute {@code index}.
+ */
     public static int crc32c(ByteBuf bytes, int index, int lengthBytes) {
         CRC32C crc = new CRC32C();
         for (var part : bytes.nioBuffers(index, lengthBytes)) {
@@ -63,7 +62,9 @@ public final class ShardSlice {
         return (int) crc.getValue();
     }
 
-    /** CRC32C of each 64 KiB block of the readable bytes. */
+    /**
+ * Returns the CRC32C of each 64 KiB block of the readable bytes.
+ */
     public static int[] crcsOf(ByteBuf bytes) {
         int[] crcs = new int[ShardLimits.blockCount(bytes.readableBytes())];
         for (int block = 0; block < crcs.length; block++) {
@@ -83,15 +84,14 @@ public final class ShardSlice {
         for (int block = 0; block < crcs.length; block++) {
             if (blockCrc(blocks, block) != crcs[block]) {
                 throw new ShardException(
-                        ShardFailure.CORRUPT, "block " + (firstBlock + block) + " checksum");
+                        ShardFailure.CORRUPT, "block " + (firstBlock + block) + " checksum mismatch");
             }
         }
     }
 
     /**
-     * The bytes of the range that was asked for; takes over the slice's reference. Throws {@link
-     * ShardException} (PROTOCOL), and releases, when the blocks do not cover it.
-     */
+ * Returns the requested range and transfers the slice's reference to the caller. If the blocks do not cover the range, releases them and throws {@link ShardException} (PROTOCOL).
+ */
     public ByteBuf cut(int offset, int lengthBytes) {
         long start = offset - (long) firstBlock * ShardLimits.BLOCK_SIZE_BYTES;
         if (start < 0 || lengthBytes < 0 || start + lengthBytes > blocks.readableBytes()) {
@@ -111,12 +111,16 @@ public final class ShardSlice {
         return blocks;
     }
 
-    /** Index (from 0) in the shard of the first block. */
+    /**
+ * Returns the index of the first block within the shard.
+ */
     public int firstBlock() {
         return firstBlock;
     }
 
-    /** The checksums as they travel. */
+    /**
+ * Returns the checksums in the form used by frames.
+ */
     public BlockCrcs checksums() {
         return new BlockCrcs(crcs);
     }
@@ -125,7 +129,9 @@ public final class ShardSlice {
         return crcs.length;
     }
 
-    /** CRC32C of the block at {@code index} (from 0, within this slice). */
+    /**
+ * Returns the CRC32C of the block at {@code index} within this slice.
+ */
     public int crc(int index) {
         return crcs[index];
     }

@@ -16,9 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out by its first bytes what a connection wants. TLS for the relay's own name is a node that
- * wants to be reached here. TLS for a node's name is a client, which is joined to the node as it
- * is: nothing of it is decrypted. A ticket is a node that was called for a client.
+ * Routes a new relay connection by its first bytes. TLS with the relay's SNI name is a node that registers. TLS with a node's SNI name is a client, which is forwarded to that node without decryption. A ticket is a node's callback connection for a waiting client.
  */
 final class Arrival extends AbstractSniHandler<Channel> {
     private static final int CLIENT_HELLO_BYTES_MAX = 16 << 10;
@@ -27,7 +25,7 @@ final class Arrival extends AbstractSniHandler<Channel> {
     private boolean refused;
 
     Arrival(RelayScope relay) {
-        super(CLIENT_HELLO_BYTES_MAX, 0); // Newcomers have their time
+        super(CLIENT_HELLO_BYTES_MAX, 0); // PendingHandshakes enforces the timeout.
         this.relay = relay;
     }
 
@@ -35,7 +33,7 @@ final class Arrival extends AbstractSniHandler<Channel> {
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out)
             throws Exception {
         if (refused) {
-            in.skipBytes(in.readableBytes()); // what is left is offered again while it closes
+            in.skipBytes(in.readableBytes()); // Remaining bytes are passed in again while the channel closes.
         } else if (in.getByte(in.readerIndex()) != (byte) (Ticket.MAGIC >> 24)) {
             super.decode(context, in, out);
         } else if (in.readableBytes() >= Ticket.OPENING_SIZE_BYTES) {
@@ -43,7 +41,7 @@ final class Arrival extends AbstractSniHandler<Channel> {
             boolean isTicket = in.readInt() == Ticket.MAGIC;
             Ticket ticket = Ticket.read(in);
             if (!isTicket || !relay.switchboard().answer(ticket, context.channel())) {
-                refuse(context); // the client has gone
+                refuse(context); // The client is no longer waiting.
             }
         }
     }
@@ -75,7 +73,9 @@ final class Arrival extends AbstractSniHandler<Channel> {
         var _ = context.close();
     }
 
-    /** Does what TLS asks for itself. */
+    /**
+ * Terminates TLS at the relay for a node's control connection.
+ */
     private void answer(ChannelHandlerContext context) {
         Channel channel = context.channel();
         SslHandler secure = relay.credentials().newHandler(channel.alloc());
@@ -108,11 +108,13 @@ final class Arrival extends AbstractSniHandler<Channel> {
                 .addFirst(stallLimit())
                 .addFirst(
                         new IdleStateHandler(0, 0, relay.limits().idleMs(), TimeUnit.MILLISECONDS))
-                // which gets what TLS began with
+                // The new handler receives the buffered ClientHello.
                 .replace(this, "passage", new Passage(node, relay.counters().bytesToNodes));
     }
 
-    /** TCP does not say that an end has gone while the other takes nothing of what it sent. */
+    /**
+ * Detects a dead peer, which TCP does not report while its data is not being read.
+ */
     private WriteTimeoutHandler stallLimit() {
         return new WriteTimeoutHandler(relay.limits().stallMs(), TimeUnit.MILLISECONDS);
     }

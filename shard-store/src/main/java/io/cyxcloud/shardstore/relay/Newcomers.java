@@ -5,9 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Connections that have not yet got where they want to. Each has its time; when there are too many
- * the eldest goes, because one that means it is through in a moment, and so gets through beside any
- * number of others that only hold a place. Thread-safe.
+ * Tracks relay connections that have not yet been routed, each with a deadline. When the limit is exceeded the oldest is evicted. A legitimate peer finishes quickly, so it gets through despite any number of idle connections. Thread-safe.
  */
 final class Newcomers {
     private final RelayLimits limits;
@@ -47,7 +45,9 @@ final class Newcomers {
                 });
     }
 
-    /** It is where it wants to be. False when it was none of these any more. */
+    /**
+ * Removes a connection that has been routed. Returns false if it was no longer pending.
+ */
     boolean remove(Channel channel) {
         synchronized (waiting) {
             return waiting.remove(channel);

@@ -19,8 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's standing connection, at the relay: once TLS has shown which node it is, clients reach it
- * here, and the relay calls it for each. On its event loop, but for what says otherwise.
+ * The relay's side of a node's control connection. After TLS identifies the node, the relay registers it and requests a callback connection for each client. Runs on its event loop unless a method states otherwise.
  */
 final class NodeLine extends SimpleChannelInboundHandler<ByteBuf> {
     private static final Logger LOG = LoggerFactory.getLogger(NodeLine.class);
@@ -39,17 +38,23 @@ final class NodeLine extends SimpleChannelInboundHandler<ByteBuf> {
         this.room = new Semaphore(relay.limits().connectionsPerNodeMax());
     }
 
-    /** For clients' connections. */
+    /**
+ * Returns the permits for client connections to this node.
+ */
     Semaphore room() {
         return room;
     }
 
-    /** Tells the node of a client; from any thread. */
+    /**
+ * Requests a callback connection from the node for a waiting client. Thread-safe.
+ */
     void call(Ticket ticket) {
         say(new Signal(Signal.Kind.CALL, ticket));
     }
 
-    /** From any thread. */
+    /**
+ * Closes the control connection. Thread-safe.
+ */
     void end() {
         var _ = channel.close();
     }
@@ -58,7 +63,7 @@ final class NodeLine extends SimpleChannelInboundHandler<ByteBuf> {
         if (channel.isWritable()) {
             var _ = channel.writeAndFlush(signal.encode(channel.alloc()));
         } else {
-            end(); // it does not read: thousands of signals wait
+            end(); // The node is not reading and thousands of signals are queued.
         }
     }
 
@@ -79,7 +84,7 @@ final class NodeLine extends SimpleChannelInboundHandler<ByteBuf> {
             X509Certificate shown = PeerTls.certificate(secure.engine().getSession());
             PeerIdentity peer = PeerIdentity.of(shown);
             if (peer.role() != PeerRole.NODE) {
-                throw new ShardException(ShardFailure.REFUSED, peer + " is no node");
+                throw new ShardException(ShardFailure.REFUSED, peer + " is not a node");
             }
             NodeId name = new NodeId(peer.name());
             certificate = shown;
@@ -87,7 +92,7 @@ final class NodeLine extends SimpleChannelInboundHandler<ByteBuf> {
             relay.newcomers().remove(channel);
             relay.switchboard().add(name, this);
             say(Signal.of(Signal.Kind.WELCOME));
-            LOG.info("node {} is reached here, and is at {}", name, channel.remoteAddress());
+            LOG.info("node {} registered from {}", name, channel.remoteAddress());
         } catch (ShardException e) {
             refuse(e);
         }
@@ -106,7 +111,7 @@ final class NodeLine extends SimpleChannelInboundHandler<ByteBuf> {
         }
         if (relay.credentials().isRevoked(certificate)) {
             LOG.warn(
-                    "the certificate of node {} is revoked: it is not reached here any more", node);
+                    "disconnecting node {}: its certificate is revoked", node);
             end();
             return;
         }
@@ -117,14 +122,14 @@ final class NodeLine extends SimpleChannelInboundHandler<ByteBuf> {
     public void channelInactive(ChannelHandlerContext context) {
         if (node != null) {
             relay.switchboard().remove(node, this);
-            LOG.info("node {} is gone", node);
+            LOG.info("node {} disconnected", node);
         }
         context.fireChannelInactive();
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (node != null) { // otherwise it was refused, and that was told
+        if (node != null) { // A rejected peer has already been logged.
             LOG.info("node {}: {}", node, cause.toString());
         }
         end();

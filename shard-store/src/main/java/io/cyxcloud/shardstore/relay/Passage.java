@@ -10,25 +10,25 @@ import io.netty.handler.timeout.IdleStateEvent;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Hands on what one end of two that are joined sends to the other, as it is. The next buffer is
- * read when the one before has gone into the other's socket, so whoever does not read holds up
- * whoever writes, and costs the relay a buffer or two. On the event loop of the end that it reads;
- * that end does not read by itself.
+ * Forwards bytes unchanged from one channel of a joined pair to the other. The next buffer is read only after the previous one is written, so a slow reader applies backpressure to the writer and costs the relay at most two buffers. Runs on the source channel's event loop, with auto-read disabled.
  */
 final class Passage extends ChannelInboundHandlerAdapter {
     private final Channel to;
     private final LongAdder bytes;
 
     /**
-     * @param to the other end, which is closed soon after this one
-     * @param bytes counts what passes
-     */
+ * Creates a forwarder.
+ * @param to the destination channel, which is closed soon after the source
+ * @param bytes counts the forwarded bytes
+ */
     Passage(Channel to, LongAdder bytes) {
         this.to = to;
         this.bytes = bytes;
     }
 
-    /** When one end closes, the other gets what is still on its way, and is closed, too. */
+    /**
+ * Closes each channel, after flushing its pending writes, when the other one closes.
+ */
     static void closeTogether(Channel one, Channel other) {
         one.closeFuture().addListener(_ -> closeAfterWrites(other));
         other.closeFuture().addListener(_ -> closeAfterWrites(one));
@@ -58,7 +58,9 @@ final class Passage extends ChannelInboundHandlerAdapter {
         context.fireUserEventTriggered(event);
     }
 
-    /** Such as a reset: the end is closed, and the other with it. */
+    /**
+ * Closes this channel, and so the other, after an error such as a connection reset.
+ */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         var _ = context.close();

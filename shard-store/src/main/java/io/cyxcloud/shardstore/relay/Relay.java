@@ -18,11 +18,9 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 
 /**
- * Where nodes are reached that take no connections themselves, being behind NAT. Each keeps a
- * connection to the relay; when a client comes for it, it makes another, and the relay joins the
- * two. TLS is between client and node: the relay sees which node is meant, and how much passes.
- *
- * <p>Start and close from one thread; the statistics may be read from any.
+ * Makes nodes behind NAT reachable. Each node keeps a control connection to the relay. When a client arrives, the node opens a second connection and the relay joins the two. TLS is end to end between client and node, so the relay sees only the target node and the traffic volume.
+ * 
+ * <p>Start and close the relay from one thread. The statistics are thread-safe.
  */
 public final class Relay implements AutoCloseable {
     private static final int BACKLOG = 1_024;
@@ -35,10 +33,11 @@ public final class Relay implements AutoCloseable {
             new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
 
     /**
-     * @param threads event loops, which stay open
-     * @throws IOException when the TLS files cannot be used
-     * @throws IllegalArgumentException when the certificate is not that of a relay
-     */
+ * Creates a relay.
+ * @param threads event loops, which the relay does not close
+ * @throws IOException if the TLS files are unusable
+ * @throws IllegalArgumentException if the certificate does not have the relay role
+ */
     public Relay(NodeEndpoint bind, RelayLimits limits, TlsFiles tls, NetThreads threads)
             throws IOException {
         PeerIdentity identity = PeerTls.self(tls);
@@ -58,7 +57,9 @@ public final class Relay implements AutoCloseable {
                         counters);
     }
 
-    /** Binds and accepts; throws IOException when the address cannot be had. */
+    /**
+ * Starts accepting connections. Throws IOException if the address cannot be bound.
+ */
     public void start() throws IOException {
         ChannelFuture binding =
                 new ServerBootstrap()

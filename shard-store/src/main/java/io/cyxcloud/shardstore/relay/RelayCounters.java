@@ -4,7 +4,9 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts for {@link RelayStats}. Thread-safe. */
+/**
+ * The counters behind {@link RelayStats}. Thread-safe.
+ */
 final class RelayCounters {
     final LongAdder bytesToNodes = new LongAdder();
     final LongAdder bytesFromNodes = new LongAdder();

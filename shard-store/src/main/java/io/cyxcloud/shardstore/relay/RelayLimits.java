@@ -1,17 +1,14 @@
 package io.cyxcloud.shardstore.relay;
 
 /**
- * What a relay takes on. A connection that is joined to a node costs two sockets and, while one end
- * does not read, up to two buffers of 64 KiB each way.
- *
- * @param connectionsMax connections of clients that are joined to nodes, or wait for one
- * @param connectionsPerNodeMax of these, to one node
- * @param newcomersMax connections that have not yet got where they want to; when there are more,
- *     the eldest goes
- * @param newcomerMs for so long they may take
- * @param idleMs joined ends between which nothing passes for so long are closed
- * @param stallMs an end that takes longer to read a buffer of 64 KiB is closed
- * @param silenceMs a node that says nothing for so long is gone
+ * The limits of a relay. A joined connection uses two sockets and, while one end is not reading, up to two 64 KiB buffers in each direction.
+ * @param connectionsMax maximum client connections that are joined to a node or waiting for one
+ * @param connectionsPerNodeMax the same limit per node
+ * @param newcomersMax maximum connections that are not yet routed; above it the oldest is evicted
+ * @param newcomerMs time allowed for a connection to be routed
+ * @param idleMs time without traffic after which a joined pair is closed
+ * @param stallMs time allowed for a peer to read one 64 KiB buffer
+ * @param silenceMs time without a keepalive after which a node is disconnected
  */
 public record RelayLimits(
         int connectionsMax,
@@ -29,14 +26,16 @@ public record RelayLimits(
                 || idleMs < 1
                 || stallMs < 1
                 || silenceMs < 1) {
-            throw new IllegalArgumentException("limits of a relay: expected at least 1 of each");
+            throw new IllegalArgumentException("every relay limit must be at least 1");
         }
     }
 
-    /** For so many connections, of which one node gets an eighth, and 64 at least. */
+    /**
+ * Returns the defaults for a connection limit. One node may use an eighth of it, but at least 64.
+ */
     public static RelayLimits of(int connectionsMax) {
         int perNode = Math.min(connectionsMax, Math.max(64, connectionsMax / 8));
-        // clients close what they do not use after a minute
+        // Clients close idle connections after a minute.
         return new RelayLimits(
                 connectionsMax, perNode, connectionsMax, 5_000, 120_000, 10_000, 15_000);
     }

@@ -16,16 +16,24 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A node's standing connection to a relay, at the node. On its event loop. */
+/**
+ * The node's side of its control connection to a relay. Runs on its event loop.
+ */
 final class RelayLine extends SimpleChannelInboundHandler<ByteBuf> {
     private static final Logger LOG = LoggerFactory.getLogger(RelayLine.class);
 
-    /** What a relay has to say. */
+    /**
+ * Receives the relay's signals.
+ */
     interface Listener {
-        /** Clients reach the node there from now on. */
+        /**
+ * Called when the relay has registered the node, which clients can now reach there.
+ */
         void welcomed();
 
-        /** A client is there. */
+        /**
+ * Called when a client is waiting for a callback connection.
+ */
         void called(Ticket ticket);
     }
 
@@ -36,8 +44,9 @@ final class RelayLine extends SimpleChannelInboundHandler<ByteBuf> {
     private @Nullable ScheduledFuture<?> alive;
 
     /**
-     * @param aliveMs how often the relay is told that the node lives, and answers that it does
-     */
+ * Creates the handler.
+ * @param aliveMs interval between keepalives, which the relay echoes
+ */
     RelayLine(SslHandler secure, int aliveMs, Listener listener) {
         this.secure = secure;
         this.aliveMs = aliveMs;
@@ -60,7 +69,7 @@ final class RelayLine extends SimpleChannelInboundHandler<ByteBuf> {
         try {
             PeerIdentity peer = PeerTls.peer(secure.engine().getSession());
             if (peer.role() != PeerRole.RELAY) {
-                fail(context, new IllegalStateException(peer + " is no relay"));
+                fail(context, new IllegalStateException(peer + " is not a relay"));
                 return;
             }
         } catch (ShardException e) {
@@ -91,7 +100,7 @@ final class RelayLine extends SimpleChannelInboundHandler<ByteBuf> {
                     switch (signal.kind()) {
                         case WELCOME -> listener.welcomed();
                         case CALL -> listener.called(signal.ticket());
-                        case ALIVE -> {} // that something was read is what counts
+                        case ALIVE -> {} // The read itself resets the timeout.
                     }
                 });
     }

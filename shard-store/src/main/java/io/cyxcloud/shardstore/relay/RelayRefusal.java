@@ -1,15 +1,27 @@
 package io.cyxcloud.shardstore.relay;
 
-/** Why a relay closed a connection that got nowhere. */
+/**
+ * The reason that a relay closed a connection without routing it.
+ */
 public enum RelayRefusal {
-    /** It was too slow to say what it wants, or the node was too slow to come. */
+    /**
+ * The peer's handshake or the node's callback took too long.
+ */
     LATE,
-    /** There were too many newcomers, and it was the eldest. */
+    /**
+ * The connection was the oldest of too many pending handshakes.
+ */
     CROWDED_OUT,
-    /** It wants a node that is not here, or does not say which. */
+    /**
+ * The client named no node, or a node that is not registered.
+ */
     UNKNOWN,
-    /** The relay, or the node, has as many connections as it may. */
+    /**
+ * The relay or the node is at its connection limit.
+ */
     FULL,
-    /** It wants to be reached here and has no node's certificate that counts. */
+    /**
+ * The peer tried to register without a valid node certificate.
+ */
     UNTRUSTED
 }

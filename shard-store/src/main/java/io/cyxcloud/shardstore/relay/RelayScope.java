@@ -2,7 +2,9 @@ package io.cyxcloud.shardstore.relay;
 
 import io.cyxcloud.shardstore.protocol.PeerCredentials;
 
-/** What all connections of a relay share. */
+/**
+ * The state shared by all connections of a relay.
+ */
 record RelayScope(
         RelayLimits limits,
         PeerCredentials credentials,

@@ -3,13 +3,12 @@ package io.cyxcloud.shardstore.relay;
 import java.util.Map;
 
 /**
- * What a relay does and has done since it started.
- *
- * @param nodeCount nodes that are reached here now
- * @param connectionCount clients' connections that are joined to nodes now, or wait for one
- * @param bytesToNodes handed on
- * @param bytesFromNodes handed on
- * @param refused connections that got nowhere, by reason
+ * A relay's gauges and its counters since startup.
+ * @param nodeCount currently registered nodes
+ * @param connectionCount client connections that are joined to a node or waiting for one
+ * @param bytesToNodes bytes forwarded to nodes
+ * @param bytesFromNodes bytes forwarded to clients
+ * @param refused rejected connections by reason
  */
 public record RelayStats(
         int nodeCount,
@@ -21,7 +20,9 @@ public record RelayStats(
         refused = Map.copyOf(refused);
     }
 
-    /** Connections refused for one reason. */
+    /**
+ * Returns the number of connections rejected for the given reason.
+ */
     public long refused(RelayRefusal reason) {
         return refused.getOrDefault(reason, 0L);
     }

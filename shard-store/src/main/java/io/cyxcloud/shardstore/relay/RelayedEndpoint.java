@@ -26,11 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where a node is reached that takes no connections: at the first of its relays that takes it.
- *
- * <p>One thread keeps a standing connection to a relay. When that ends it begins again with the
- * first, so that the order is the operator's preference; when no relay takes the node, or none for
- * long, it waits ever longer, up to {@value #WAIT_MS_MAX} ms.
+ * Keeps a node that cannot accept connections registered with the first relay that accepts it.
+ * 
+ * <p>One thread maintains the control connection. After a disconnect it starts again with the first relay, so the list order is the operator's preference. If no relay keeps the node for long, it retries with exponential backoff up to {@value #WAIT_MS_MAX} ms.
  */
 public final class RelayedEndpoint implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RelayedEndpoint.class);
@@ -38,10 +36,14 @@ public final class RelayedEndpoint implements AutoCloseable {
     private static final int WAIT_MS_MIN = 250;
     private static final int WAIT_MS_MAX = 30_000;
 
-    /** A relay that had the node for so long is sound, whatever ended it. */
+    /**
+ * A session that lasts this long resets the backoff, regardless of why it ended.
+ */
     private static final long STEADY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** A relay that says nothing for so long is gone; NAT forgets no connection sooner. */
+    /**
+ * A relay that is silent for this long is considered down. NAT mappings do not expire sooner.
+ */
     private static final int SILENCE_MS = 15_000;
 
     private static final int ALIVE_PER_SILENCE = 3;
@@ -56,11 +58,12 @@ public final class RelayedEndpoint implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * @param relays in the order of preference; the names and ports that clients know them by
-     * @param server serves the clients; stays open
-     * @param threads event loops, which stay open
-     * @throws IOException when the TLS files cannot be used
-     */
+ * Creates the endpoint.
+ * @param relays in order of preference, with the names and ports that clients use
+ * @param server serves the clients; not closed by this endpoint
+ * @param threads event loops; not closed by this endpoint
+ * @throws IOException if the TLS files are unusable
+ */
     public RelayedEndpoint(
             NodeId self,
             List<NodeEndpoint> relays,
@@ -87,12 +90,16 @@ public final class RelayedEndpoint implements AutoCloseable {
         this.keeper = Thread.ofPlatform().daemon().name("relay-" + self).unstarted(this::keep);
     }
 
-    /** Begins to look for a relay. */
+    /**
+ * Starts connecting to the relays.
+ */
     public void start() {
         keeper.start();
     }
 
-    /** The relay that clients reach the node at; empty while there is none. */
+    /**
+ * Returns the relay through which clients reach the node, or empty if there is none.
+ */
     public Optional<NodeEndpoint> current() {
         return Optional.ofNullable(current);
     }
@@ -102,15 +109,17 @@ public final class RelayedEndpoint implements AutoCloseable {
         try {
             while (!closed) {
                 waitMs = isTakenForLong() ? WAIT_MS_MIN : Math.min(2 * waitMs, WAIT_MS_MAX);
-                // nodes that lost the same relay do not all come at once
+                // Jitter keeps nodes that lost the same relay from reconnecting at once.
                 Thread.sleep(ThreadLocalRandom.current().nextInt(waitMs / 2, waitMs));
             }
         } catch (InterruptedException e) {
-            // closed
+            // The endpoint was closed.
         }
     }
 
-    /** Tries each relay in turn; returns when one has had the node for long, or none has. */
+    /**
+ * Tries each relay in order. Returns true after a stable session has ended, or false if there was none.
+ */
     private boolean isTakenForLong() throws InterruptedException {
         for (NodeEndpoint relay : relays) {
             long begunNanos = System.nanoTime();
@@ -121,12 +130,14 @@ public final class RelayedEndpoint implements AutoCloseable {
         return false;
     }
 
-    /** Returns when the connection has ended; whether the relay took the node. */
+    /**
+ * Connects to a relay and blocks until the connection ends. Returns whether the node was registered.
+ */
     private boolean stay(NodeEndpoint relay) throws InterruptedException {
-        // looks the name up, which event loops must not do
+        // Resolve the name here, because DNS lookups must not block event loops.
         InetSocketAddress address = new InetSocketAddress(relay.host(), relay.port());
         if (address.isUnresolved()) {
-            LOG.warn("relay {}: nobody knows that name", relay);
+            LOG.warn("relay {}: cannot resolve the host name", relay);
             return false;
         }
         Stay stay = new Stay(relay, address);
@@ -150,7 +161,7 @@ public final class RelayedEndpoint implements AutoCloseable {
                 return false;
             }
             var _ = connected.channel().closeFuture().await();
-            LOG.warn("relay {} {}", relay, stay.welcome ? "is gone" : "does not take this node");
+            LOG.warn("relay {} {}", relay, stay.welcome ? "disconnected" : "did not accept this node");
         } finally {
             current = null;
             var _ = connected.channel().close();
@@ -168,7 +179,9 @@ public final class RelayedEndpoint implements AutoCloseable {
                 .addLast(new RelayLine(secure, silenceMs / ALIVE_PER_SILENCE, stay));
     }
 
-    /** From one connection to a relay to its end. */
+    /**
+ * The state of one control connection to a relay.
+ */
     private final class Stay implements RelayLine.Listener {
         private final NodeEndpoint relay;
         private final InetSocketAddress address;
@@ -183,17 +196,21 @@ public final class RelayedEndpoint implements AutoCloseable {
         public void welcomed() {
             welcome = true;
             current = relay;
-            LOG.info("reached at relay {}", relay);
+            LOG.info("registered with relay {}", relay);
         }
 
-        /** At the very address: a name may stand for several relays. */
+        /**
+ * Connects to the same resolved address, because one name may resolve to several relays.
+ */
         @Override
         public void called(Ticket ticket) {
             server.connect(address, ticket.opening());
         }
     }
 
-    /** The node is not reached any more; clients that are there are served on. */
+    /**
+ * Disconnects from the relay. Existing client connections continue to be served.
+ */
     @Override
     public void close() {
         closed = true;

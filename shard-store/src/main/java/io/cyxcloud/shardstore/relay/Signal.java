@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * What a relay and a node say to each other on the node's standing connection.
- *
+ * A message on the control connection between a node and a relay.
+ * 
  * <pre>
  * kind (1) | reserved, 0 (3) | ticket (16)
  * </pre>
@@ -16,11 +16,17 @@ record Signal(Kind kind, Ticket ticket) {
     static final int SIZE_BYTES = 4 + Ticket.SIZE_BYTES;
 
     enum Kind {
-        /** From the node now and then, and back. */
+        /**
+ * A periodic keepalive from the node, echoed by the relay.
+ */
         ALIVE(1),
-        /** From the relay: clients reach the node here from now on. */
+        /**
+ * Sent by the relay when it has registered the node.
+ */
         WELCOME(2),
-        /** From the relay: a client is there; connect and show the ticket. */
+        /**
+ * Sent by the relay when a client is waiting. The node must connect and present the ticket.
+ */
         CALL(3);
 
         private final int code;
@@ -34,7 +40,9 @@ record Signal(Kind kind, Ticket ticket) {
         return new Signal(kind, Ticket.NONE);
     }
 
-    /** Empty for a kind of a later version, which is to be ignored. */
+    /**
+ * Decodes a signal. Returns empty for a kind from a later version, which must be ignored.
+ */
     static Optional<Signal> read(ByteBuf in) {
         int code = in.readUnsignedByte();
         in.skipBytes(3);

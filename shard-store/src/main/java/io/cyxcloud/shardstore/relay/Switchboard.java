@@ -11,8 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
 /**
- * The nodes that a relay has, and the clients that wait for one of them to come. There is at most
- * one line a node, so there are no more than the cluster's authority has certified. Thread-safe.
+ * Tracks a relay's registered nodes and the clients waiting for a callback. Each node has at most one control connection, so their number is bounded by the certificates that the cluster CA has issued. Thread-safe.
  */
 final class Switchboard {
     private final RelayLimits limits;
@@ -28,7 +27,9 @@ final class Switchboard {
         this.room = new Semaphore(limits.connectionsMax());
     }
 
-    /** Clients reach the node by this line from now on: an older one is dead, or soon will be. */
+    /**
+ * Registers a node's control connection and closes any previous one, which is presumed dead.
+ */
     void add(NodeId node, NodeLine line) {
         NodeLine before = lines.put(node, line);
         if (before != null) {
@@ -49,11 +50,9 @@ final class Switchboard {
     }
 
     /**
-     * Calls a node for a client.
-     *
-     * @return on the client's event loop, the connection that the node makes; cancelled when there
-     *     will be none
-     */
+ * Requests a callback connection from a node for a client.
+ * @return a future on the client's event loop that yields the node's connection, or is cancelled if there will be none
+ */
     Future<Channel> call(Optional<NodeId> node, Channel client) {
         Promise<Channel> answer = client.eventLoop().newPromise();
         NodeLine line = node.map(lines::get).orElse(null);
@@ -86,7 +85,9 @@ final class Switchboard {
         return taken;
     }
 
-    /** A node has come for a client. False when nobody waits with such a ticket. */
+    /**
+ * Hands a node's callback connection to the waiting client. Returns false if no client is waiting for the ticket.
+ */
     boolean answer(Ticket ticket, Channel node) {
         Promise<Channel> call = calls.remove(ticket);
         return call != null && call.trySuccess(node);

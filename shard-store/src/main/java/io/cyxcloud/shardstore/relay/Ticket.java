@@ -5,20 +5,21 @@ import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 
 /**
- * Tells a relay which client a node's connection is for. Random, good for one connection and for
- * seconds. It is said in clear: who steals one gets a client that asks for the node's certificate.
+ * A random, single-use token, valid for a few seconds, that matches a node's callback connection to a client. It is sent in clear text. A stolen ticket is useless because the client still verifies the node's certificate.
  */
 record Ticket(long high, long low) {
     static final int SIZE_BYTES = 16;
 
     /**
-     * Of the first bytes of a connection with a ticket. TLS never begins with the first of them.
-     */
+ * The first bytes of a callback connection. TLS never starts with the same first byte.
+ */
     static final int MAGIC = 0x43595852; // "CYXR"
 
     static final int OPENING_SIZE_BYTES = Integer.BYTES + SIZE_BYTES;
 
-    /** Of signals that are about no connection. */
+    /**
+ * The placeholder in signals that do not refer to a connection.
+ */
     static final Ticket NONE = new Ticket(0, 0);
 
     static Ticket next(SecureRandom random) {
@@ -33,7 +34,9 @@ record Ticket(long high, long low) {
         out.writeLong(high).writeLong(low);
     }
 
-    /** What a connection begins with that a node makes for it. */
+    /**
+ * Returns the bytes that a node sends first on a callback connection.
+ */
     byte[] opening() {
         return ByteBuffer.allocate(OPENING_SIZE_BYTES)
                 .putInt(MAGIC)

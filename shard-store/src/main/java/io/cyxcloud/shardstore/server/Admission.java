@@ -3,7 +3,9 @@ package io.cyxcloud.shardstore.server;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import org.jspecify.annotations.Nullable;
 
-/** Lets requests in against a connection's budget and the node's. Thread-safe. */
+/**
+ * Admits requests against both the connection's and the node's budget. Thread-safe.
+ */
 final class Admission {
     private final Budget node;
     private volatile boolean stopping;
@@ -12,7 +14,9 @@ final class Admission {
         this.node = node;
     }
 
-    /** Takes room in both budgets; why not, when nothing was taken. */
+    /**
+ * Acquires capacity in both budgets and returns null, or acquires nothing and returns the reason.
+ */
     @Nullable ShardFailure tryTake(Budget connection, int requestBytes) {
         if (stopping) {
             return ShardFailure.UNAVAILABLE;
@@ -32,7 +36,9 @@ final class Admission {
         node.give(requestBytes);
     }
 
-    /** Lets nothing in from now on. */
+    /**
+ * Rejects all further requests.
+ */
     void stop() {
         stopping = true;
     }

@@ -4,9 +4,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Requests and payload bytes in flight, against their limits. Lock-free: a request that would pass
- * a limit is backed out again, so the count may be over for an instant and never errs the other
- * way.
+ * Limits the requests and payload bytes in flight. Lock-free: a request that exceeds a limit is counted and then rolled back, so the counts may briefly be too high but never too low.
  */
 final class Budget {
     private final int requestsMax;
@@ -19,7 +17,9 @@ final class Budget {
         this.bytesMax = bytesMax;
     }
 
-    /** Takes room for a request of so many bytes; false, and nothing taken, when there is none. */
+    /**
+ * Acquires capacity for a request. Returns false, acquiring nothing, if a limit would be exceeded.
+ */
     boolean tryTake(int requestBytes) {
         if (requests.incrementAndGet() > requestsMax) {
             requests.decrementAndGet();

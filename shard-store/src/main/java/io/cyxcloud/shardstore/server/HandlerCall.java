@@ -7,18 +7,17 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * A call of the node behind the server, whose outcome comes back to the connection's event loop.
+ * Invokes a shard handler and delivers the outcome on the connection's event loop.
  */
 final class HandlerCall {
     private HandlerCall() {}
 
     /**
-     * Exactly one of the two consumers runs, once.
-     *
-     * @param operation when it throws, it has failed like one whose future fails
-     * @param outcome runs on the loop with the value or the failure
-     * @param loopEnded runs elsewhere, when the loop no longer takes tasks
-     */
+ * Runs the operation and calls exactly one of the two consumers, once.
+ * @param operation an exception that it throws is treated as a failed future
+ * @param outcome called on the loop with the value or the failure
+ * @param loopEnded called on another thread if the loop no longer accepts tasks
+ */
     static <T> void make(
             Supplier<CompletableFuture<T>> operation,
             EventExecutor loop,

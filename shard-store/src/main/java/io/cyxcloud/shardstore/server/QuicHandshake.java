@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Waits for a QUIC connection's handshake, then learns who the peer is. On its event loop. */
+/**
+ * Waits for a QUIC handshake and then identifies the peer. Runs on the connection's event loop.
+ */
 final class QuicHandshake extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(QuicHandshake.class);
     private static final AttributeKey<ServerConnection> CONNECTION =
@@ -33,7 +35,9 @@ final class QuicHandshake extends ChannelInboundHandlerAdapter {
         this.scope = scope;
     }
 
-    /** Null while the peer's identity is not known. */
+    /**
+ * Returns the server connection, or null until the peer is identified.
+ */
     static @Nullable ServerConnection connectionOf(QuicChannel quic) {
         return quic.attr(CONNECTION).get();
     }
@@ -93,7 +97,7 @@ final class QuicHandshake extends ChannelInboundHandlerAdapter {
         if (!counted) {
             counted = true;
             scope.counters().handshakeFailed(cause);
-            log.info("{}: handshake: {}", context.channel(), cause.toString());
+            log.info("{}: handshake failed: {}", context.channel(), cause.toString());
         }
     }
 
@@ -113,7 +117,7 @@ final class QuicHandshake extends ChannelInboundHandlerAdapter {
         if (connection == null) {
             refused(context, cause);
         } else {
-            log.info("{}: {} broke: {}", scope.self(), connection.peer, cause.toString());
+            log.info("{}: connection to {} failed: {}", scope.self(), connection.peer, cause.toString());
         }
     }
 }

@@ -19,15 +19,16 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Accepts QUIC on one UDP socket, all connections of which run on one event loop: a stream for
- * HELLO, then a stream a request.
+ * Accepts QUIC connections on one UDP socket and one event loop. A connection has one stream for HELLO and one per request.
  */
 final class QuicListener {
     private static final FrameEncoder ENCODER = new FrameEncoder();
 
     private QuicListener() {}
 
-    /** Binds; what is accepted joins {@code connections}. */
+    /**
+ * Binds the socket. Accepted connections are added to {@code connections}.
+ */
     static ChannelFuture bind(
             ServerScope scope,
             NetThreads threads,

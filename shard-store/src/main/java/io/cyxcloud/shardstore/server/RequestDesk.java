@@ -21,8 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does what the requests of a lane ask: checks the role, takes room in the budgets, calls the node,
- * brings its answer back to the lane's event loop. Lives on that loop.
+ * Executes the requests of one lane: checks the peer's role, acquires budget, calls the handler and delivers the response on the lane's event loop. Confined to that loop.
  */
 final class RequestDesk {
     private static final Logger log = LoggerFactory.getLogger(RequestDesk.class);
@@ -53,7 +52,7 @@ final class RequestDesk {
                 lane.lane().finish();
             }
             case Frame.Stat(long id, ShardId shard) -> {
-                if (allowed(id, peer.role().mayGet(), "ask for shards")) {
+                if (allowed(id, peer.role().mayGet(), "stat shards")) {
                     call(id, shard, node -> node.stat(peer, shard), Frame.StatOk::new);
                 }
             }
@@ -90,12 +89,14 @@ final class RequestDesk {
         }
     }
 
-    /** Whether the connection's version has the request; otherwise it is answered here. */
+    /**
+ * Returns whether the negotiated version supports the request, and rejects the request if not.
+ */
     private boolean spoken(long requestId) {
         if (connection.version() >= 2) {
             return true;
         }
-        refuse(requestId, ShardFailure.PROTOCOL, "not in version " + connection.version());
+        refuse(requestId, ShardFailure.PROTOCOL, "not supported in protocol version " + connection.version());
         return false;
     }
 
@@ -127,7 +128,9 @@ final class RequestDesk {
         }
     }
 
-    /** Bytes of a put; the caller releases them. */
+    /**
+ * Appends received bytes to a put. The caller releases them.
+ */
     void receive(ServedRequest request, ByteBuf bytes) {
         ServedRequest.Assembly assembly = request.assembly;
         if (assembly == null || bytes.readableBytes() > assembly.payload.writableBytes()) {
@@ -176,7 +179,9 @@ final class RequestDesk {
         lane.lane().pump().pump();
     }
 
-    /** A request without bytes on the wire, from its room in the budgets to its answer. */
+    /**
+ * Admits, executes and responds to a request that has no payload.
+ */
     private <T> void call(
             long id,
             Object what,
@@ -207,9 +212,8 @@ final class RequestDesk {
     }
 
     /**
-     * Calls the handler and brings its answer to the event loop: delivered, or dropped when nobody
-     * waits for it any more.
-     */
+ * Calls the handler and delivers its result on the event loop, or drops the result if the request was cancelled.
+ */
     private <T> void answer(
             ServedRequest request,
             Supplier<CompletableFuture<T>> operation,
@@ -263,7 +267,9 @@ final class RequestDesk {
         lane.remove(request);
     }
 
-    /** Lets go of what can be let go of; what the handler has in hand ends when it answers. */
+    /**
+ * Cancels a request and releases its buffers. A request that the handler is processing ends when the handler completes.
+ */
     void cancel(ServedRequest request) {
         request.cancelled = true;
         if (request.assembly != null) {

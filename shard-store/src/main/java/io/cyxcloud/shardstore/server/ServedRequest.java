@@ -7,25 +7,37 @@ import io.cyxcloud.shardstore.protocol.DataPump;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
-/** One request a connection is serving. Touched on the connection's event loop only. */
+/**
+ * One in-flight request on the server. Confined to the connection's event loop.
+ */
 final class ServedRequest {
     final long id;
 
-    /** For the log. */
+    /**
+ * Describes the request in log messages.
+ */
     final Object what;
 
     final int costBytes;
 
-    /** Of a put that is being received. */
+    /**
+ * Set while a put is being received.
+ */
     @Nullable Assembly assembly;
 
-    /** Of a get that is being sent. */
+    /**
+ * Set while a get response is being sent.
+ */
     DataPump.@Nullable Body body;
 
-    /** What it is part of; null for nothing that somebody wants to see. */
+    /**
+ * The client's trace context, or null if the request is not traced.
+ */
     @Nullable TraceContext trace;
 
-    /** The client no longer waits for the answer. */
+    /**
+ * Whether the client has stopped waiting for the response.
+ */
     boolean cancelled;
 
     ServedRequest(long id, Object what, int costBytes) {
@@ -34,7 +46,9 @@ final class ServedRequest {
         this.costBytes = costBytes;
     }
 
-    /** A put on its way in: its buffer is as long as the shard. */
+    /**
+ * Accumulates an incoming put in a buffer of the shard's size.
+ */
     static final class Assembly {
         final ShardId shard;
         final ByteBuf payload;

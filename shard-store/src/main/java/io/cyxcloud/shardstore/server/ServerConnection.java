@@ -15,15 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One peer whose identity is known, over whichever transport: one lane over TCP, one a request over
- * QUIC. Keeps what they share: the budget, what HELLO agreed on, the time-outs. Lives on one event
- * loop.
+ * The connection of one authenticated peer, with one lane over TCP or one lane per request over QUIC. Holds the budget, the negotiated settings and the timeouts that its lanes share. Confined to one event loop.
  */
 final class ServerConnection {
     private static final Logger log = LoggerFactory.getLogger(ServerConnection.class);
     private static final int CHECKS_PER_TIMEOUT = 4;
 
-    /** Ends the connection underneath, telling the peer why. */
+    /**
+ * Sends the reason to the peer and closes the transport.
+ */
     @FunctionalInterface
     interface Ending {
         void end(ShardFailure failure, String message);
@@ -42,8 +42,9 @@ final class ServerConnection {
     private long activeNanos = System.nanoTime();
 
     /**
-     * @param certificate the peer's, watched for its revocation; null when nobody revokes it
-     */
+ * Creates the connection and starts its periodic checks.
+ * @param certificate the peer's certificate, or null to skip revocation checks
+ */
     ServerConnection(
             ServerScope scope,
             PeerIdentity peer,
@@ -74,14 +75,12 @@ final class ServerConnection {
     }
 
     /**
-     * Lanes open at once: one for HELLO, one for each request allowed, and as many again for
-     * requests that are being refused or whose end is on its way.
-     */
+ * Returns the maximum number of open lanes: one for HELLO, one per allowed request, and as many again for requests that are being rejected or closed.
+ */
     static long lanesMax(ServerLimits limits) {
         return 1 + 2L * limits.requestsPerConnectionMax();
     }
 
-    /** Whether one more lane may open. */
     boolean hasRoom() {
         return lanes.size() < lanesMax(scope.limits());
     }
@@ -97,7 +96,9 @@ final class ServerConnection {
         lanes.remove(lane);
     }
 
-    /** False when the connection is over because of it. */
+    /**
+ * Negotiates the protocol version. Returns false if that fails and the connection is closed.
+ */
     boolean greet(Frame.Hello hello) {
         if (isGreeted()) {
             end(ShardFailure.PROTOCOL, "second HELLO");
@@ -118,7 +119,9 @@ final class ServerConnection {
         return version > 0;
     }
 
-    /** What both ends speak; 0 before HELLO. */
+    /**
+ * Returns the negotiated version, or 0 before HELLO.
+ */
     int version() {
         return version;
     }
@@ -133,7 +136,7 @@ final class ServerConnection {
 
     void end(ShardFailure failure, String message) {
         if (!closing) {
-            log.info("{}: ends the connection of {}: {}", scope.self(), peer, message);
+            log.info("{}: closing the connection of {}: {}", scope.self(), peer, message);
             closing = true;
             ending.end(failure, message);
         }
@@ -155,7 +158,9 @@ final class ServerConnection {
         }
     }
 
-    /** After the channel underneath has closed. */
+    /**
+ * Cancels all requests after the underlying channel has closed.
+ */
     void closed() {
         closing = true;
         checks.cancel(false);

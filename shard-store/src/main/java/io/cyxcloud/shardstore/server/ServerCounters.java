@@ -5,7 +5,9 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts for {@link ServerStats}. Thread-safe. */
+/**
+ * The counters behind {@link ServerStats}. Thread-safe.
+ */
 final class ServerCounters {
     final LongAdder connectionsOverTcp = new LongAdder();
     final LongAdder connectionsOverQuic = new LongAdder();
@@ -30,7 +32,9 @@ final class ServerCounters {
         }
     }
 
-    /** A handshake that failed, unless for its certificate: that is counted when it is checked. */
+    /**
+ * Counts a failed handshake. Certificate failures are skipped because the trust manager has already counted them.
+ */
     void handshakeFailed(Throwable cause) {
         PeerRefusal reason = PeerRefusal.of(cause);
         switch (reason) {

@@ -14,7 +14,9 @@ import java.security.cert.X509Certificate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Waits for TLS over TCP, then hands the channel to a lane that knows who the peer is. */
+/**
+ * Waits for the TLS handshake on a TCP connection, identifies the peer and replaces itself with a lane.
+ */
 final class ServerHandshake extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(ServerHandshake.class);
     private final SslHandler tls;
@@ -32,7 +34,7 @@ final class ServerHandshake extends ChannelInboundHandlerAdapter {
         }
         if (!handshake.isSuccess()) {
             scope.counters().handshakeFailed(handshake.cause());
-            log.info("{}: handshake: {}", context.channel(), handshake.cause().toString());
+            log.info("{}: handshake failed: {}", context.channel(), handshake.cause().toString());
             var _ = context.close();
             return;
         }
@@ -63,7 +65,9 @@ final class ServerHandshake extends ChannelInboundHandlerAdapter {
         context.pipeline().replace(this, "lane", new ServerLane(connection, lane));
     }
 
-    /** Nothing is said to a peer without an identity, nor heard from it. */
+    /**
+ * Discards all input until the peer is identified.
+ */
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (message instanceof Frame.Data data) {
@@ -73,7 +77,7 @@ final class ServerHandshake extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        log.debug("{}: handshake", context.channel(), cause);
+        log.debug("{}: handshake failed", context.channel(), cause);
         var _ = context.close();
     }
 }

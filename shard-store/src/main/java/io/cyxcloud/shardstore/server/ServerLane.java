@@ -14,15 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the frames of one lane and keeps its requests; {@link RequestDesk} does what they ask. A
- * request ends in exactly one of: its answer, an ERROR, the end of its lane; then its share of both
- * budgets is given back. DATA of a request that has ended is dropped, which is how the rest of a
- * refused put drains.
+ * Reads the frames of one lane and tracks its requests, which {@link RequestDesk} executes. A request ends exactly once, with a response, an ERROR or the closing of its lane, and then releases its budget. DATA for an ended request is dropped, which drains the rest of a rejected put.
  */
 final class ServerLane extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(ServerLane.class);
 
-    /** Answers a peer may leave unread before it is cut off; one DATA frame comes on top. */
+    /**
+ * Unread response bytes, plus one DATA frame, above which the peer is disconnected.
+ */
     private static final int UNREAD_BYTES_MAX = 1024 * 1024;
 
     private final ServerConnection connection;
@@ -34,7 +33,9 @@ final class ServerLane extends ChannelInboundHandlerAdapter {
     private boolean control;
     private Frame.@Nullable Trace traced;
 
-    /** On the loop of a channel that is being set up. */
+    /**
+ * Creates the handler. Called on the event loop during channel initialization.
+ */
     ServerLane(ServerConnection connection, FrameLane lane) {
         this.connection = connection;
         this.lane = lane;
@@ -62,7 +63,7 @@ final class ServerLane extends ChannelInboundHandlerAdapter {
         lane.say(frame);
         if (lane.bytesUnread() > UNREAD_BYTES_MAX && lane.isOpen()) {
             connection.scope.counters().requestsStalled.increment();
-            log.info("{}: {} does not read its answers", connection.scope.self(), connection.peer);
+            log.info("{}: {} is not reading its responses", connection.scope.self(), connection.peer);
             lane.abort();
         }
     }
@@ -99,7 +100,7 @@ final class ServerLane extends ChannelInboundHandlerAdapter {
             }
             case Frame.Malformed malformed -> malformed(malformed);
             case Frame.Failed failed ->
-                    connection.end(ShardFailure.UNAVAILABLE, "the peer: " + failed.message());
+                    connection.end(ShardFailure.UNAVAILABLE, "error from the peer: " + failed.message());
             case Frame.PutOk _,
                     Frame.GetBegin _,
                     Frame.StatOk _,
@@ -107,18 +108,20 @@ final class ServerLane extends ChannelInboundHandlerAdapter {
                     Frame.DeleteOk _,
                     Frame.ListPage _,
                     Frame.HealthOk _ ->
-                    connection.end(ShardFailure.PROTOCOL, "an answer from a client");
+                    connection.end(ShardFailure.PROTOCOL, "unexpected response frame from a client");
         }
     }
 
     private void greet(Frame.Hello hello) {
         if (connection.greet(hello) && lane.isOfOneRequest()) {
-            control = true; // this stream stays: it is where the connection speaks of itself
+            control = true; // This stream stays open as the connection's control stream.
             say(connection.hello());
         }
     }
 
-    /** Whether a request with this id may begin; otherwise the connection ends. */
+    /**
+ * Validates a new request id. Closes the connection and returns false if it is invalid.
+ */
     private boolean begins(long requestId) {
         if (!connection.isGreeted()) {
             connection.end(ShardFailure.PROTOCOL, "request before HELLO");
@@ -143,7 +146,7 @@ final class ServerLane extends ChannelInboundHandlerAdapter {
             connection.scope.counters().payloadBytesIn.add(data.bytes().readableBytes());
             desk.receive(request, data.bytes());
         } else if (data.requestId() > lastRequestId) {
-            connection.end(ShardFailure.PROTOCOL, "DATA for a request that never began");
+            connection.end(ShardFailure.PROTOCOL, "DATA for an unknown request");
         }
     }
 
@@ -229,11 +232,11 @@ final class ServerLane extends ChannelInboundHandlerAdapter {
             var assembly = request.assembly;
             if (assembly != null && now - assembly.progressNanos > stallNanos) {
                 connection.scope.counters().requestsStalled.increment();
-                abort(request, ShardFailure.TIMEOUT, "no DATA in time");
+                abort(request, ShardFailure.TIMEOUT, "timed out waiting for DATA");
             }
         }
         if (lane.isOfOneRequest() && !control && idle() && now - activeNanos > stallNanos) {
-            lane.abort(); // a stream that asks for nothing, or whose end never comes
+            lane.abort(); // The stream has sent no request or was never closed.
         }
     }
 
@@ -248,7 +251,7 @@ final class ServerLane extends ChannelInboundHandlerAdapter {
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof ChannelInputShutdownEvent && lane.isOfOneRequest()) {
             if (control) {
-                connection.end(ShardFailure.UNAVAILABLE, "the peer leaves");
+                connection.end(ShardFailure.UNAVAILABLE, "closed by the peer");
             } else if (idle()) {
                 lane.finish();
             }
@@ -272,7 +275,7 @@ final class ServerLane extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        log.info("{}: {} broke: {}", connection.scope.self(), connection.peer, cause.toString());
+        log.info("{}: connection to {} failed: {}", connection.scope.self(), connection.peer, cause.toString());
         lane.abort();
     }
 }

@@ -3,19 +3,16 @@ package io.cyxcloud.shardstore.server;
 import io.cyxcloud.shardstore.protocol.ShardLimits;
 
 /**
- * What a server takes on before it answers BUSY. A request larger than a byte limit is let in when
- * it is alone, so that a small limit slows large shards down and does not forbid them.
- *
- * @param connectionsMax connections at once; more are told BUSY and closed
- * @param requestsPerConnectionMax requests being served at once, of one connection
- * @param requestsPerNodeMax the same, of all connections together
- * @param bytesPerConnectionMax payload bytes being received, stored or sent, of one connection
- * @param bytesPerNodeMax the same, of all connections together
- * @param handshakeTimeoutMs for TLS and HELLO
- * @param stallTimeoutMs a put that gets no byte for so long fails with TIMEOUT; a peer that reads
- *     no byte for so long is disconnected
- * @param idleTimeoutMs a connection without a request for so long is closed
- * @param retryAfterMs the hint in BUSY
+ * A server's admission limits and timeouts. A request larger than a byte limit is admitted when no other payload is in flight, so a small limit slows large shards without rejecting them.
+ * @param connectionsMax maximum open connections; further ones are closed
+ * @param requestsPerConnectionMax maximum in-flight requests per connection; further ones get BUSY
+ * @param requestsPerNodeMax the same limit across all connections
+ * @param bytesPerConnectionMax maximum payload bytes being received, stored or sent per connection
+ * @param bytesPerNodeMax the same limit across all connections
+ * @param handshakeTimeoutMs time allowed for the TLS handshake and HELLO
+ * @param stallTimeoutMs time without progress after which a put fails with TIMEOUT or a peer that is not reading is disconnected
+ * @param idleTimeoutMs time without requests after which a connection is closed
+ * @param retryAfterMs the retry delay suggested in BUSY responses
  */
 public record ServerLimits(
         int connectionsMax,
@@ -41,7 +38,9 @@ public record ServerLimits(
         positive("retryAfterMs", retryAfterMs);
     }
 
-    /** For a node with a process of its own: 256 MiB in flight. */
+    /**
+ * Returns the defaults for a node with its own process: 256 MiB in flight.
+ */
     public static ServerLimits standard() {
         assert 2 * ShardLimits.SHARD_SIZE_BYTES_MAX <= 64 * MEBIBYTE;
         return new ServerLimits(

@@ -4,7 +4,9 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.shardstore.protocol.PeerCredentials;
 import io.cyxcloud.shardstore.protocol.ShardHandler;
 
-/** What all connections of a server share. */
+/**
+ * The state shared by all connections of a server.
+ */
 record ServerScope(
         NodeId self,
         ShardHandler handler,

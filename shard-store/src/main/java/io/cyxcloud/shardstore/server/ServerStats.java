@@ -4,17 +4,16 @@ import io.cyxcloud.shardstore.protocol.PeerRefusal;
 import java.util.Map;
 
 /**
- * What a server has seen since it started.
- *
- * @param connectionsOverTcp peers let in
- * @param connectionsOverQuic peers let in
- * @param peersRefused handshakes that failed, by reason
- * @param requestsRefused requests whose peer's role may not make them
- * @param requestsBusy requests turned away at a limit
- * @param requestsStalled requests and connections ended because the peer was too slow
- * @param framesMalformed frames that made no sense
+ * A server's counters since startup.
+ * @param connectionsOverTcp accepted TCP connections
+ * @param connectionsOverQuic accepted QUIC connections
+ * @param peersRefused failed handshakes by reason
+ * @param requestsRefused requests denied because of the peer's role
+ * @param requestsBusy requests rejected by admission control
+ * @param requestsStalled requests and connections aborted because the peer was too slow
+ * @param framesMalformed invalid frames
  * @param payloadBytesIn shard bytes received
- * @param payloadBytesOut shard bytes handed to the sockets
+ * @param payloadBytesOut shard bytes queued for sending
  */
 public record ServerStats(
         long connectionsOverTcp,
@@ -30,7 +29,9 @@ public record ServerStats(
         peersRefused = Map.copyOf(peersRefused);
     }
 
-    /** Peers refused for one reason. */
+    /**
+ * Returns the number of peers rejected for the given reason.
+ */
     public long refused(PeerRefusal reason) {
         return peersRefused.getOrDefault(reason, 0L);
     }

@@ -4,27 +4,26 @@ import io.cyxcloud.shardstore.protocol.DatagramSizes;
 import io.cyxcloud.shardstore.protocol.Frame;
 
 /**
- * What a server listens with. TCP always; QUIC on the UDP port of the same number where its native
- * library loads.
- *
- * @param quic whether it listens on UDP, too
- * @param datagramBytesMax largest UDP payload it sends; a peer may ask for less
- * @param versionMax newest protocol version it says it speaks
+ * The transports that a server listens on. TCP is always enabled. QUIC uses the same port number on UDP if its native library is available.
+ * @param quic whether to also listen for QUIC
+ * @param datagramBytesMax largest UDP payload to send; a peer may request less
+ * @param versionMax newest protocol version to offer
  */
 public record ServerTransports(boolean quic, int datagramBytesMax, int versionMax) {
     public ServerTransports {
         DatagramSizes.check(datagramBytesMax);
         if (versionMax < Frame.Hello.VERSION_FIRST || versionMax > Frame.Hello.VERSION_NOW) {
-            throw new IllegalArgumentException("protocol version " + versionMax);
+            throw new IllegalArgumentException("unsupported protocol version " + versionMax);
         }
     }
 
-    /** Both; datagrams as large as the peer wants them. */
+    /**
+ * Enables TCP and QUIC, with the datagram size chosen by the peer.
+ */
     public static ServerTransports both() {
         return new ServerTransports(true, DatagramSizes.LOOPBACK_BYTES, Frame.Hello.VERSION_NOW);
     }
 
-    /** TCP alone. */
     public static ServerTransports tcpOnly() {
         return new ServerTransports(false, DatagramSizes.LOOPBACK_BYTES, Frame.Hello.VERSION_NOW);
     }

@@ -25,9 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The node's listener: mutual TLS 1.3 over TCP, and QUIC on the UDP port of the same number; any
- * number of requests interleaved on a connection. Start and close from one thread; the counters may
- * be read from any.
+ * Serves the shard protocol with mutual TLS 1.3, over TCP and over QUIC on the same port number. Each connection multiplexes many requests. Start and close the server from one thread. The counters are thread-safe.
  */
 public final class ShardServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ShardServer.class);
@@ -42,7 +40,9 @@ public final class ShardServer implements AutoCloseable {
             new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final List<Channel> listeners = new ArrayList<>();
 
-    /** With two event loops of its own, on both transports. Throws like the last constructor. */
+    /**
+ * Creates a server on both transports with two event loops of its own. Throws the same exceptions as the other constructors.
+ */
     public ShardServer(
             NodeId self, NodeEndpoint bind, ShardHandler handler, ServerLimits limits, TlsFiles tls)
             throws IOException {
@@ -57,7 +57,9 @@ public final class ShardServer implements AutoCloseable {
                 ServerTransports.both());
     }
 
-    /** On shared event loops, which stay open, on both transports. Throws like the last one. */
+    /**
+ * Creates a server on both transports with shared event loops, which it does not close.
+ */
     public ShardServer(
             NodeId self,
             NodeEndpoint bind,
@@ -70,11 +72,10 @@ public final class ShardServer implements AutoCloseable {
     }
 
     /**
-     * On shared event loops, which stay open when the server closes.
-     *
-     * @throws IOException when the TLS files cannot be used
-     * @throws IllegalArgumentException when the certificate is not that of node {@code self}
-     */
+ * Creates a server with shared event loops, which it does not close.
+ * @throws IOException if the TLS files are unusable
+ * @throws IllegalArgumentException if the certificate does not belong to node {@code self}
+ */
     public ShardServer(
             NodeId self,
             NodeEndpoint bind,
@@ -118,7 +119,9 @@ public final class ShardServer implements AutoCloseable {
                         counters);
     }
 
-    /** Binds and accepts; throws IOException when an address cannot be had. */
+    /**
+ * Starts accepting connections. Throws IOException if an address cannot be bound.
+ */
     public void start() throws IOException {
         InetSocketAddress address = new InetSocketAddress(bind.host(), bind.port());
         listeners.add(bound("TCP", TcpListener.bind(scope, threads, address, connections)));
@@ -128,17 +131,15 @@ public final class ShardServer implements AutoCloseable {
     }
 
     /**
-     * Connects to a relay, and serves the client that it joins to the connection. Works without
-     * {@link #start}.
-     *
-     * @param opening what the relay has to be told first
-     */
+ * Opens a callback connection to a relay and serves the client that the relay joins to it. Does not require {@link #start}.
+ * @param opening the bytes to send to the relay before TLS starts
+ */
     public void connect(InetSocketAddress relay, byte[] opening) {
         TcpListener.connect(scope, threads, relay, connections, opening)
                 .addListener(made -> {
                     if (!made.isSuccess()) {
                         LOG.info(
-                                "{}: no connection for a client: {}",
+                                "failed to open a callback connection to relay {}: {}",
                                 relay,
                                 made.cause().toString());
                     }
@@ -155,17 +156,20 @@ public final class ShardServer implements AutoCloseable {
         return binding.channel();
     }
 
-    /** Requests being served. */
     public int requestsInFlight() {
         return scope.admission().node().requestCount();
     }
 
-    /** Payload bytes being received, stored or sent. */
+    /**
+ * Returns the payload bytes being received, stored or sent.
+ */
     public long bytesInFlight() {
         return scope.admission().node().byteCount();
     }
 
-    /** What it has seen since it started. */
+    /**
+ * Returns the counters since startup.
+ */
     public ServerStats stats() {
         return scope.counters().snapshot();
     }
@@ -174,7 +178,9 @@ public final class ShardServer implements AutoCloseable {
         return connections.size();
     }
 
-    /** Lets nothing new in, waits up to 2 s for what is in flight, then closes every connection. */
+    /**
+ * Rejects new requests, waits up to 2 s for those in flight, then closes every connection.
+ */
     @Override
     public void close() {
         scope.admission().stop();
@@ -186,7 +192,7 @@ public final class ShardServer implements AutoCloseable {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
         }
         connections.close().awaitUninterruptibly(CLOSE_WAIT_MS_MAX);
-        // last: QUIC's connections say goodbye through it
+        // Close the UDP socket last, because QUIC connections send their close frames through it.
         listeners.forEach(listener -> listener.close().awaitUninterruptibly(CLOSE_WAIT_MS_MAX));
         if (ownsThreads) {
             threads.close();

@@ -17,11 +17,15 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 
-/** Accepts TLS over TCP, also over connections that the node makes itself. */
+/**
+ * Serves TLS over TCP, on accepted connections and on callback connections to a relay.
+ */
 final class TcpListener {
     private static final int BACKLOG = 1_024;
 
-    /** A peer that does not read is not waited for. */
+    /**
+ * Limits the wait for a peer that is not reading.
+ */
     private static final int CLOSE_NOTIFY_MS = 500;
 
     private static final FrameEncoder ENCODER = new FrameEncoder();
@@ -30,7 +34,9 @@ final class TcpListener {
 
     private TcpListener() {}
 
-    /** Binds; what is accepted joins {@code connections}. */
+    /**
+ * Binds the socket. Accepted connections are added to {@code connections}.
+ */
     static ChannelFuture bind(
             ServerScope scope,
             NetThreads threads,
@@ -55,10 +61,9 @@ final class TcpListener {
     }
 
     /**
-     * Connects, and serves who is there as if it had connected itself.
-     *
-     * @param opening what the other end has to be told before TLS begins
-     */
+ * Opens an outbound connection and serves it as if it had been accepted.
+ * @param opening the bytes to send before TLS starts
+ */
     static ChannelFuture connect(
             ServerScope scope,
             NetThreads threads,
@@ -83,7 +88,9 @@ final class TcpListener {
                 .connect(address);
     }
 
-    /** Says what comes before TLS, and goes. */
+    /**
+ * Sends the preamble before TLS starts and then removes itself.
+ */
     private static final class Opening extends ChannelInboundHandlerAdapter {
         private final byte[] bytes;
 

@@ -35,11 +35,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Certificates that change and are revoked while both ends run, and networks without UDP. */
+/**
+ * Tests certificate renewal and revocation on live connections, and networks that block UDP.
+ */
 class CredentialsNetworkTest {
     private static final NodeId NODE = new NodeId("n1");
 
-    /** Watches its connections often, as revocation is seen when they are looked at. */
+    /**
+ * Short timeouts make the server check its connections often, which is when it notices a revocation.
+ */
     private static final ServerLimits LIMITS =
             new ServerLimits(64, 64, 64, 64 << 20, 64 << 20, 1_000, 1_000, 60_000, 50);
 
@@ -89,11 +93,11 @@ class CredentialsNetworkTest {
         TlsFiles old = copyOf(gatewayTls);
         authority.renew(nodeTls, "node", "n1");
         authority.renew(gatewayTls, "gateway", "g1");
-        authority.revoke(old); // whoever still shows it is refused
+        authority.revoke(old); // Peers that still present the old certificate are rejected.
         Awaitility.await().atMost(20, TimeUnit.SECONDS).until(() -> server.connectionCount() == 0);
         Awaitility.await()
                 .atMost(20, TimeUnit.SECONDS)
-                .ignoreExceptions() // files are looked at every half second
+                .ignoreExceptions() // The files are polled every half second.
                 .until(() -> client.ping(NODE, at).get(5, TimeUnit.SECONDS) == null);
         assertThat(connections(server)).isEqualTo(2);
 
@@ -130,7 +134,7 @@ class CredentialsNetworkTest {
     @Test
     void withoutUdpTcpServesAndIsRemembered() throws Exception {
         ShardServer server = server(ServerTransports.tcpOnly());
-        // somebody who takes every datagram and answers none, as a firewall would
+        // This socket drops every datagram, as a firewall would.
         try (var silent = new DatagramSocket(at.port(), InetAddress.getLoopbackAddress())) {
             assertThat(silent.isBound()).isTrue();
             ShardClient client = client(Transport.QUIC, 700, 100);
@@ -139,7 +143,7 @@ class CredentialsNetworkTest {
             assertThat(received(silent)).as("datagrams of the first try").isPositive();
             Awaitility.await()
                     .atMost(20, TimeUnit.SECONDS)
-                    .until(() -> server.connectionCount() == 0); // idle
+                    .until(() -> server.connectionCount() == 0); // The idle timeout has closed the connection.
             client.ping(NODE, at).get(20, TimeUnit.SECONDS);
             assertThat(server.stats().connectionsOverTcp()).isEqualTo(2);
             assertThat(received(silent)).as("QUIC is not tried again so soon").isZero();

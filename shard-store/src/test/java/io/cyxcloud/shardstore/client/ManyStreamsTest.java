@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A QUIC connection lasts: a stream a request, for many more than are open at once. */
+/**
+ * Tests that a QUIC connection, with one stream per request, serves far more requests than its concurrent stream limit.
+ */
 final class ManyStreamsTest {
     private static final NodeId NODE = new NodeId("n1");
     private static final ShardId SHARD =
@@ -63,7 +65,9 @@ final class ManyStreamsTest {
         assertThat(stats.connectionsOverTcp()).isZero();
     }
 
-    /** Stats of one shard, so many, a few at a time; all are answered. */
+    /**
+ * Sends the given number of stat requests with bounded concurrency and asserts that all succeed.
+ */
     private ServerStats run(int requests, TransportConfig transport) throws Exception {
         TestAuthority authority = new TestAuthority(directory);
         NodeEndpoint at;

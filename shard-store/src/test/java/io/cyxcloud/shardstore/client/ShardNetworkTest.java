@@ -59,7 +59,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Both ends over loopback, on each transport; after each test no buffer is left behind. */
+/**
+ * Tests client and server over loopback on each transport, and checks for leaked buffers after each test.
+ */
 @ParameterizedClass
 @EnumSource(names = {"TCP", "QUIC"})
 class ShardNetworkTest {
@@ -110,7 +112,7 @@ class ShardNetworkTest {
         for (AutoCloseable each : open.reversed()) {
             each.close();
         }
-        // Exactly once, and before the future: nothing is left to wait for.
+        // Payloads are released exactly once before their futures complete, so no wait is needed.
         assertThat(payloads).allSatisfy(payload -> assertThat(payload.refCnt()).isZero());
     }
 
@@ -219,7 +221,7 @@ class ShardNetworkTest {
         ShardClient stranger = client(new TestAuthority(other).issue("gateway", "g1"));
         assertFails(stranger.ping(NODE, at), ShardFailure.UNAVAILABLE);
         assertNobodyWithoutCertificate();
-        // over QUIC each tries TCP, too
+        // Over QUIC, each client also falls back to TCP.
         int tries = transport == Transport.QUIC ? 2 : 1;
         assertThat(server.stats().refused(PeerRefusal.EXPIRED)).isEqualTo(tries);
         assertThat(server.stats().refused(PeerRefusal.NO_CERTIFICATE)).isEqualTo(1);
@@ -403,7 +405,7 @@ class ShardNetworkTest {
             client.ping(NODE, at).get(10, TimeUnit.SECONDS);
             Awaitility.await().until(() -> server.connectionCount() == 0);
         }
-        for (int i = 0; i < 200; i++) { // whatever the timer meets
+        for (int i = 0; i < 200; i++) { // Race requests against the idle timer.
             client.ping(NODE, at).get(10, TimeUnit.SECONDS);
         }
     }
@@ -499,7 +501,7 @@ class ShardNetworkTest {
     private static byte[] take(ByteBuf bytes) {
         byte[] copy = new byte[bytes.readableBytes()];
         bytes.readBytes(copy);
-        assertThat(bytes.release()).isEqualTo(copy.length > 0); // empty buffers have no count
+        assertThat(bytes.release()).isEqualTo(copy.length > 0); // Empty buffers are not reference-counted.
         return copy;
     }
 

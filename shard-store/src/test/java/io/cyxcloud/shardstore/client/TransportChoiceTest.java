@@ -8,18 +8,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class TransportChoiceTest {
-    /** A round trip of -1 ms was not measured yet. */
+    /**
+ * A round trip of -1 ms means not yet measured.
+ */
     @ParameterizedTest
     @CsvSource({
-        "TCP,  ELSEWHERE, 80, true,  false",
-        "QUIC, HERE,      -1, true,  true",
-        "QUIC, HERE,      -1, false, false",
-        "AUTO, HERE,      -1, true,  false",
-        "AUTO, HERE,      80, true,  false",
-        "AUTO, ELSEWHERE, -1, true,  true",
-        "AUTO, ELSEWHERE, 80, true,  true",
-        "AUTO, ELSEWHERE, 80, false, false",
-        "AUTO, ELSEWHERE,  1, true,  false",
+        "TCP,  REMOTE,    80, true,  false",
+        "QUIC, LOCAL,     -1, true,  true",
+        "QUIC, LOCAL,     -1, false, false",
+        "AUTO, LOCAL,     -1, true,  false",
+        "AUTO, LOCAL,     80, true,  false",
+        "AUTO, REMOTE,    -1, true,  true",
+        "AUTO, REMOTE,    80, true,  true",
+        "AUTO, REMOTE,    80, false, false",
+        "AUTO, REMOTE,     1, true,  false",
         "AUTO, UNKNOWN,   -1, true,  false",
         "AUTO, UNKNOWN,    1, true,  false",
         "AUTO, UNKNOWN,    2, true,  true"

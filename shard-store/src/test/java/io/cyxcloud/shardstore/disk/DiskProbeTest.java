@@ -9,7 +9,9 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A disk is lost when nothing answers, several times in a row, and not sooner. */
+/**
+ * Tests that a disk is declared lost only after several consecutive probes fail on all segments.
+ */
 final class DiskProbeTest {
     private final IOException broken = new IOException("Input/output error");
 
@@ -48,7 +50,7 @@ final class DiskProbeTest {
         }
         assertThat(probe.silence()).isNull();
         steps(1);
-        assertThat(probe.silence()).as("at once").contains("does not answer", "Input/output");
+        assertThat(probe.silence()).as("degraded after the first failure").contains("is not responding", "Input/output");
         steps(DiskProbe.FAILURE_COUNT_MAX - 2);
         assertThat(lost).isEmpty();
         steps(20);

@@ -21,11 +21,9 @@ import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Random operations, damage and crashes on a real folder, beside a set that says what must be
- * there. {@code -Dseed=N} runs one seed again.
- *
- * <p>A killed process is the folder of an open engine, copied as it is. A power cut is that, with
- * what was not acknowledged cut off at any byte, or lost in parts.
+ * Runs random operations, corruption and crashes on a real directory and checks the result against a model. Use {@code -Dseed=N} to replay one seed.
+ * 
+ * <p>A process kill is simulated by copying the directory of an open engine. A power cut additionally truncates or partially zeroes the unacknowledged bytes.
  */
 final class EngineModelTest {
     private static final int STEPS = 120;
@@ -34,8 +32,7 @@ final class EngineModelTest {
     @TempDir Path temp;
 
     private final Set<Integer> stored = new HashSet<>();
-    // Damaged on disk, or not acknowledged when the power went: its bytes or a failure, never
-    // other bytes.
+    // Shards that were corrupted, or unacknowledged at a power cut. Reads may fail but must never return wrong bytes.
     private final Set<Integer> doubtful = new HashSet<>();
     private Random random = new Random(0);
     private Path folder = Path.of("");
@@ -98,7 +95,7 @@ final class EngineModelTest {
         List<CompletableFuture<Void>> all = new ArrayList<>();
         int first = random.nextInt(SHARDS);
         for (int i = 0; i < 6; i++) {
-            int number = (first + i / 2) % SHARDS; // each twice, at the same time
+            int number = (first + i / 2) % SHARDS; // Put each shard twice, concurrently.
             all.add(TestShards.put(engine, number));
             stored.add(number);
             doubtful.remove(number);
@@ -141,7 +138,9 @@ final class EngineModelTest {
         checkAll();
     }
 
-    /** What happens after {@code before} was copied is not acknowledged. */
+    /**
+ * Simulates a power cut. Operations after the {@code before} snapshot count as unacknowledged.
+ */
     private void cutPower() throws IOException {
         Path before = copyFolder();
         Set<Integer> touched = new HashSet<>();
@@ -163,7 +162,9 @@ final class EngineModelTest {
         checkAll();
     }
 
-    /** Takes over some of the bytes that the log has beyond {@code before}. */
+    /**
+ * Copies a random part of the log written after the {@code before} snapshot into that snapshot.
+ */
     private void tear(Path before) throws IOException {
         List<Path> now = TestFolders.segments(folder);
         int kept = TestFolders.segments(before).size();
@@ -185,7 +186,9 @@ final class EngineModelTest {
         }
     }
 
-    /** In a payload as often as in the first bytes of a record: most bytes are payload. */
+    /**
+ * Flips one bit. Half of the flips target the header, since uniform flips would nearly always hit the payload.
+ */
     private void flipBit() throws IOException {
         List<Path> segments = TestFolders.segments(folder);
         int segment = random.nextInt(segments.size());
@@ -205,7 +208,7 @@ final class EngineModelTest {
         StoredRecord hit = records.get(random.nextInt(records.size()));
         int reach = random.nextBoolean() ? hit.header.payloadOffset() : hit.sizeBytes();
         long index = hit.at.offset() + random.nextInt(reach);
-        // A damaged tombstone may bring its shard back.
+        // A corrupt tombstone may resurrect its shard.
         for (int number = 0; number < SHARDS; number++) {
             if (TestShards.id(number).equals(hit.header.shard())) {
                 doubtful.add(number);
@@ -242,7 +245,7 @@ final class EngineModelTest {
             assertThat(TestShards.read(engine, number, offset, length))
                     .as("shard %d", number)
                     .isEqualTo(Arrays.copyOfRange(expected, offset, offset + length));
-            assertThat(stored.contains(number) || !sure).as("shard %d is back", number).isTrue();
+            assertThat(stored.contains(number) || !sure).as("deleted shard %d reappeared", number).isTrue();
         } catch (ShardException e) {
             ShardFailure failure = e.failure();
             if (sure) {
@@ -257,7 +260,7 @@ final class EngineModelTest {
     private ShardFailure failure(int number) {
         try {
             var _ = TestShards.read(engine, number, 0, 0);
-            throw new AssertionError("shard " + number + " is there");
+            throw new AssertionError("shard " + number + " still exists");
         } catch (ShardException e) {
             return e.failure();
         }

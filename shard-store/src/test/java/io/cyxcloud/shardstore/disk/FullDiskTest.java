@@ -11,7 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Deletion and compaction on a simulated file system that has no free space. */
+/**
+ * Tests deletion and compaction on a simulated file system with no free space.
+ */
 final class FullDiskTest {
     private static final int COUNT = SimulatedStore.NUMBERS;
     private static final int PAGE = RecordCodec.ALIGNMENT_BYTES;

@@ -3,8 +3,7 @@ package io.cyxcloud.shardstore.disk;
 import java.io.IOException;
 
 /**
- * Counts what changes the disk, and makes one such step the last or a failing one. Before or after
- * the step took effect: both can happen.
+ * Counts disk-modifying steps and injects a power cut or an I/O error at a chosen one. A power cut can occur before or after the step takes effect.
  */
 final class Fuse {
     private long steps;
@@ -13,7 +12,9 @@ final class Fuse {
     private long failAt = Long.MAX_VALUE;
     private String failure = "";
 
-    /** A step that changes something, run under the fuse. */
+    /**
+ * A disk-modifying step that is subject to fault injection.
+ */
     @FunctionalInterface
     interface Step {
         void run() throws IOException;
@@ -24,7 +25,9 @@ final class Fuse {
         cutAfter = after;
     }
 
-    /** The write or sync in so many steps fails. */
+    /**
+ * Fails the first write or sync that is at least {@code inSteps} steps from now.
+ */
     void fail(long inSteps, String message) {
         failAt = steps + inSteps;
         failure = message;

@@ -15,8 +15,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
- * An index in memory that a power cut takes back to some earlier change, as RocksDB without a
- * write-ahead log is taken back; what was flushed stays.
+ * An in-memory index. Like RocksDB without a write-ahead log, it keeps flushed state across a power cut and loses a random suffix of the later changes.
  */
 final class MemoryIndex implements ShardIndex, IndexSource {
     private static final class State {
@@ -126,7 +125,7 @@ final class MemoryIndex implements ShardIndex, IndexSource {
     public Set<Long> deadIn(ShardId shard) {
         Set<Long> segments = new HashSet<>();
         for (Dead dead : seen.dead) {
-            // the chunk tells most of them apart, at a tenth of the cost
+            // Comparing the chunk index first rejects most entries at a tenth of the cost.
             if (dead.shard().chunk().index() == shard.chunk().index()
                     && dead.shard().equals(shard)) {
                 segments.add(dead.segment());
@@ -181,7 +180,7 @@ final class MemoryIndex implements ShardIndex, IndexSource {
     @Override
     public void forEachAfter(Optional<ShardId> after, BiPredicate<ShardId, IndexEntry> visitor) {
         if (after.isPresent()) {
-            throw new UnsupportedOperationException("all, in any order");
+            throw new UnsupportedOperationException("only unordered full scans are supported");
         }
         for (var entry : List.copyOf(seen.shards.entrySet())) {
             var _ = visitor.test(entry.getKey(), entry.getValue());

@@ -1,6 +1,8 @@
 package io.cyxcloud.shardstore.disk;
 
-/** The machine stops here. No production code catches it. Without a stack: there are many. */
+/**
+ * Simulates a power failure. Production code never catches it. Has no stack trace because it is thrown very often.
+ */
 final class PowerCut extends Error {
     private static final long serialVersionUID = 1L;
 

@@ -29,7 +29,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ShardEngineTest {
-    /** Not empty, several blocks. */
+    /**
+ * The number of a test shard that spans several blocks.
+ */
     private static final int BIG = 12;
 
     @TempDir Path folder;
@@ -172,7 +174,7 @@ final class ShardEngineTest {
                 .isInstanceOfSatisfying(
                         ShardException.class,
                         e -> assertThat(e.failure()).isEqualTo(ShardFailure.CORRUPT));
-        assertThat(TestShards.read(engine, BIG, 0, 10)).hasSize(10); // another block
+        assertThat(TestShards.read(engine, BIG, 0, 10)).hasSize(10); // Other blocks remain readable.
 
         stored(TestShards.put(engine, BIG));
         assertThat(TestShards.read(engine, BIG, 0, size)).isEqualTo(TestShards.bytes(BIG));
@@ -282,7 +284,9 @@ final class ShardEngineTest {
         assertThat(replayed.getLast().end()).isLessThanOrEqualTo(engine.openedAt());
     }
 
-    /** A crash before the sync: sizes were written, some of the bytes were not. */
+    /**
+ * Simulates a crash before the sync: the file size was updated but some data was not written.
+ */
     @Test
     void aTornTailIsForgottenAndCutOff() throws IOException {
         stored(TestShards.put(engine, 2));
@@ -312,7 +316,7 @@ final class ShardEngineTest {
     void aFolderHasOneEngine() {
         assertThatThrownBy(() -> open(TestShards.CONFIG))
                 .isInstanceOf(StorageFolderException.class)
-                .hasMessage("folder " + folder + " is in use by another storage node");
+                .hasMessage("directory " + folder + " is in use by another storage node");
         engine.close();
         open();
     }

@@ -15,14 +15,14 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * Segments in memory, with what a power cut may do to them: pages written since the last sync are
- * there or not, each by itself, in any order. Creating, removing and cutting off are durable when
- * they return, as the interface says.
+ * In-memory segment files that simulate power cuts: each page written since the last sync independently survives or is lost. Create, delete and truncate are durable on return, as the interface requires.
  */
 final class SimulatedFiles implements SegmentFiles {
     private static final int PAGE = RecordCodec.ALIGNMENT_BYTES;
 
-    /** What unsynced pages do when the power goes. */
+    /**
+ * The effect of a power cut on unsynced pages.
+ */
     enum Fate {
         LOST,
         KEPT,
@@ -41,7 +41,9 @@ final class SimulatedFiles implements SegmentFiles {
         }
     }
 
-    /** What a reader sees; zeros behind its size. What is not durable can be taken back. */
+    /**
+ * The visible contents of a file, zero beyond its size. Unsynced writes can be rolled back.
+ */
     private static final class Content {
         byte[] bytes = new byte[16 * PAGE];
         int sizeBytes;
@@ -114,12 +116,16 @@ final class SimulatedFiles implements SegmentFiles {
         this.fuse = fuse;
     }
 
-    /** The machine starts again. */
+    /**
+ * Simulates a reboot after a power cut.
+ */
     void powerOn(Fate fate, Random random) {
         segments.values().forEach(content -> content.powerOn(fate, random));
     }
 
-    /** Where nothing is unsynced. */
+    /**
+ * Flips a bit. The segment must have no unsynced writes.
+ */
     void flipBit(long segment, long index, int bit) {
         existing(segment).bytes[(int) index] ^= (byte) (1 << bit);
     }
@@ -232,9 +238,9 @@ final class SimulatedFiles implements SegmentFiles {
             byte[] bytes = new byte[pages.remaining()];
             pages.get(bytes);
             if (bytes.length % PAGE != 0 || offset % PAGE != 0) {
-                throw new AssertionError("not whole pages: " + offset + "+" + bytes.length);
+                throw new AssertionError("write is not page-aligned: " + offset + "+" + bytes.length);
             }
-            // Pages that are allocated already are overwritten where they lie.
+            // Overwriting allocated pages needs no additional space.
             long growth = offset + bytes.length - content.sizeBytes;
             if (growth > 0 && growth > freeBytes()) {
                 throw new IOException("No space left on device");

@@ -22,8 +22,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * The engine's parts on simulated files and index, in one thread, so that a seed replays exactly.
- * The engine itself only adds threads and queues.
+ * Runs the engine's components single-threaded on simulated files and a simulated index, so that a seed replays exactly. The real engine adds only threads and queues.
  */
 final class SimulatedStore {
     static final int SIZE_BYTES_MAX = 9_000;
@@ -81,7 +80,9 @@ final class SimulatedStore {
         scrubber = new Scrubber(files, found, log, listener);
     }
 
-    /** Bytes that follow from the number; not to be changed. */
+    /**
+ * Returns the deterministic content of a shard. Callers must not modify it.
+ */
     static byte[] bytes(int number) {
         return BYTES.get(number);
     }
@@ -98,7 +99,9 @@ final class SimulatedStore {
         return IDS.get(number);
     }
 
-    /** A put that was checked, to be committed; empty when it is answered already. */
+    /**
+ * Returns a verified put that is ready to commit, or empty if verification already completed it.
+ */
     Optional<PendingRecord> put(int number, CompletableFuture<Void> done) {
         byte[] bytes = bytes(number);
         RecordHeader header =
@@ -136,7 +139,9 @@ final class SimulatedStore {
         return bytes;
     }
 
-    /** The figures that compaction goes by follow from the index. */
+    /**
+ * Asserts that the live byte counts used by compaction match the index.
+ */
     void checkUse() {
         Map<Long, Long> live = new HashMap<>();
         index.forEach(
@@ -150,12 +155,7 @@ final class SimulatedStore {
                 .forEach((segment, used) -> {
                     if (used.liveBytes() != live.getOrDefault(segment, 0L)) {
                         throw new AssertionError(
-                                "segment "
-                                        + segment
-                                        + ": "
-                                        + used
-                                        + ", really "
-                                        + live.get(segment));
+                                "segment " + segment + ": " + used + ", actual live bytes " + live.get(segment));
                     }
                 });
     }
@@ -167,7 +167,9 @@ final class SimulatedStore {
     private static final List<Bytes> HASHES =
             IntStream.range(0, NUMBERS).mapToObj(number -> Blake3.hash(bytes(number))).toList();
 
-    /** The bytes, or why not. */
+    /**
+ * Runs a read and returns its failure, if any.
+ */
     static Optional<ShardFailure> failure(Supplier<byte[]> read) {
         try {
             var _ = read.get();

@@ -28,10 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /**
- * Random puts, deletions, reads, compactions, scrubs, crashes, power cuts in the middle of any
- * step, lost indexes, failing writes, full disks and flipped bits, on the engine's parts and on a
- * set that says what must be there. {@code -Dseed=N} runs one seed again, {@code -Dseeds=N
- * -Dseconds=S} more of them.
+ * Checks the engine's components against a model under random puts, deletes, reads, compactions, scrubs, crashes, mid-step power cuts, lost indexes, write failures, full disks and bit flips. Use {@code -Dseed=N} to replay one seed and {@code -Dseeds=N -Dseconds=S} to run more.
  */
 final class StoreModelTest {
     private static final int SEEDS = Integer.getInteger("seeds", 3000);
@@ -41,9 +38,9 @@ final class StoreModelTest {
     private static final int NUMBERS = SimulatedStore.NUMBERS;
 
     private final Set<Integer> stored = new HashSet<>();
-    // Asked for when the power went, or whose write failed: there or not, until looked at.
+    // Shards whose operation failed or was interrupted by a power cut. Their state is unknown until read.
     private final Set<Integer> open = new HashSet<>();
-    // One of their records has a flipped bit: their bytes or a failure, until put again.
+    // Shards with a flipped bit in a record. Until the next put, reads may fail but must not return wrong bytes.
     private final Set<Integer> damaged = new HashSet<>();
     private final Set<LogPoint> flipped = new HashSet<>();
     private Random random = new Random(0);
@@ -52,7 +49,9 @@ final class StoreModelTest {
 
     private static ResourceLeakDetector.Level leaks = ResourceLeakDetector.getLevel();
 
-    /** Each crash is told of in the log, and forgets its buffers as a crash does. */
+    /**
+ * Simulated crashes log errors and leak buffers, so both kinds of report are disabled.
+ */
     @BeforeAll
     static void quiet() {
         log().setLevel(Level.OFF);
@@ -70,7 +69,9 @@ final class StoreModelTest {
         return (Logger) LoggerFactory.getLogger(StoreModelTest.class.getPackageName());
     }
 
-    /** Each worker has a store and a model of its own; a seed is one worker's from end to end. */
+    /**
+ * Each worker has its own store and model and runs a seed from start to finish.
+ */
     @Test
     void behavesAsTheModel() throws InterruptedException {
         long first = Long.getLong("seed", System.nanoTime());
@@ -106,7 +107,7 @@ final class StoreModelTest {
             worker.join();
         }
         System.out.printf(
-                "StoreModelTest: %d seeds from -Dseed=%d, %.1f s, %.1f ms of processor a seed%n",
+                "StoreModelTest: %d seeds from -Dseed=%d, %.1f s, %.1f CPU ms per seed%n",
                 done.get(),
                 first,
                 (System.nanoTime() - start) / 1e9,
@@ -254,7 +255,7 @@ final class StoreModelTest {
         store.files.punchesHoles = random.nextInt(4) > 0;
         try {
             commit(1 + random.nextInt(3), 60);
-            for (int step = 0; step < 2; step++) { // the first may only close the open segment
+            for (int step = 0; step < 2; step++) { // The first step may only seal the open segment.
                 var _ = store.compactor.step(SpacePressure.FULL, bytes -> random.nextInt(8) > 0);
             }
             store.checkUse();
@@ -285,7 +286,9 @@ final class StoreModelTest {
         checkAll();
     }
 
-    /** From now on it is what it is. */
+    /**
+ * Reads an indeterminate shard and fixes its state in the model.
+ */
     private void resolve(int number) {
         if (open.remove(number) && !damaged.contains(number)) {
             Optional<ShardFailure> failure = SimulatedStore.failure(() -> store.read(number));
@@ -345,16 +348,16 @@ final class StoreModelTest {
         boolean sure = !damaged.contains(number);
         if (store.index.find(SimulatedStore.id(number)).isEmpty()) {
             if (sure && stored.contains(number)) {
-                fail("shard %d is gone", number);
+                fail("shard %d was lost", number);
             }
             return;
         }
         try {
             if (!Arrays.equals(store.read(number), SimulatedStore.bytes(number))) {
-                fail("shard %d has other bytes", number);
+                fail("shard %d has wrong content", number);
             }
             if (sure && !stored.contains(number)) {
-                fail("shard %d is back", number);
+                fail("deleted shard %d reappeared", number);
             }
         } catch (ShardException e) {
             assertThat(sure).as("shard %d: %s", number, e).isFalse();
@@ -366,7 +369,9 @@ final class StoreModelTest {
         history.add(what);
     }
 
-    /** A fixed story, cut at every single step, before and after it, with every fate of pages. */
+    /**
+ * Runs a fixed scenario with a power cut before and after every step, for each outcome of unsynced pages.
+ */
     @Test
     void survivesACutAtEveryStep() throws IOException {
         int cuts = 0;
@@ -380,7 +385,9 @@ final class StoreModelTest {
         assertThat(cuts).isGreaterThan(300);
     }
 
-    /** Whether it was cut. */
+    /**
+ * Runs the scenario and returns whether the power cut occurred.
+ */
     private boolean story(int cutAt, boolean after, SimulatedFiles.Fate fate) throws IOException {
         random = new Random(cutAt);
         store = new SimulatedStore();

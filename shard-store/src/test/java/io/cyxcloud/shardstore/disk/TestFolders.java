@@ -12,11 +12,15 @@ import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 
-/** Copies and damages engine folders. */
+/**
+ * Copies and corrupts engine directories.
+ */
 final class TestFolders {
     private TestFolders() {}
 
-    /** What a killed process leaves: every file as it is now. */
+    /**
+ * Copies every file in its current state, as a killed process would leave it.
+ */
     static Path copy(Path from, Path to) throws IOException {
         for (Path path : tree(from)) {
             Path target = to.resolve(from.relativize(path).toString());
@@ -27,7 +31,7 @@ final class TestFolders {
                     Files.copy(path, target);
                 }
             } catch (NoSuchFileException e) {
-                assertThat(path).hasParent(from.resolve("index")); // RocksDB just deleted it
+                assertThat(path).hasParent(from.resolve("index")); // RocksDB deleted the file concurrently.
             }
         }
         return to;

@@ -17,12 +17,16 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Shards with bytes that follow from their number. */
+/**
+ * Test shards whose content is derived from their number.
+ */
 final class TestShards {
     static final int SIZE_BYTES_MAX = 200 << 10;
     private static final int[] SIZES = {0, 1, 4000, 65_535, 65_536, 65_537, SIZE_BYTES_MAX};
 
-    /** Segments of 1 MiB, so that tests see many. */
+    /**
+ * Uses 1 MiB segments so that tests span many of them.
+ */
     static final EngineConfig CONFIG =
             new EngineConfig(
                     1L << 40,
@@ -66,7 +70,9 @@ final class TestShards {
         return bytes;
     }
 
-    /** Waits; why it failed, if it did. */
+    /**
+ * Waits for the future and returns its failure, if any.
+ */
     static Optional<ShardFailure> outcome(CompletableFuture<Void> done) {
         try {
             done.get(20, TimeUnit.SECONDS);

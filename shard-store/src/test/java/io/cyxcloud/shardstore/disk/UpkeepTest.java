@@ -18,12 +18,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compaction and scrubbing on real files, in the background. */
+/**
+ * Tests background compaction and scrubbing on real files.
+ */
 final class UpkeepTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final int COUNT = 56;
 
-    /** 200 KiB. */
+    /**
+ * The number of a 200 KiB test shard.
+ */
     private static final int BIG = 12;
 
     @TempDir Path folder;
@@ -159,7 +163,7 @@ final class UpkeepTest {
         }
         await().atMost(PATIENCE).until(() -> Files.exists(TestFolders.segment(folder, 1)));
         assertThat(corrupt).isEmpty();
-        TestFolders.flipBit(TestFolders.segment(folder, 0), 20, 1); // header of the first
+        TestFolders.flipBit(TestFolders.segment(folder, 0), 20, 1); // Corrupts the first record's header.
         LogPoint behind = places.getOrDefault(TestShards.id(BIG), LogPoint.START);
         assertThat(behind.segment()).isZero();
         TestFolders.flipBit(TestFolders.segment(folder, 0), behind.offset() - 100_000, 1);

@@ -12,7 +12,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** The official vectors in all three modes, on heap and direct buffers, streamed and at once. */
+/**
+ * Checks the official test vectors in all three modes, on heap and direct buffers, streaming and one-shot.
+ */
 class Blake3Test {
     private final JsonNode vectors = vectors();
     private final Bytes key =

@@ -12,7 +12,9 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The vector code gives the scalar code's digest: any length, cut, alignment, mode, memory. */
+/**
+ * Checks that the vector and scalar hashers agree for any length, split, alignment, mode and memory type.
+ */
 class VectorChunkHasherTest {
     private static final int[] LENGTHS = {
         0, 1, 63, 64, 65, 1023, 1024, 1025, 2048, 3072, 4097, 16_384, 16_385, 17_408, 65_535,
@@ -72,7 +74,9 @@ class VectorChunkHasherTest {
         return blake3.digest();
     }
 
-    /** On the heap or outside it, at any alignment. */
+    /**
+ * Returns a random heap or off-heap segment with random alignment.
+ */
     private MemorySegment segment(int length) {
         byte[] content = new byte[length + random.nextInt(65)];
         random.nextBytes(content);

@@ -42,9 +42,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random disks against random rows. While a round compares them, shards are stored and deleted, and
- * the node's own publisher is behind with saying so: at every question and every answer something
- * may happen. Whatever the round told, the last word in the log is the disk's.
+ * Reconciles random disks with random metadata. Around every call, shards may be stored or deleted while the node's publisher lags. The last event in the log must still match the disk.
  */
 class ReconcileModelTest {
     private static final NodeId NODE = new NodeId("n1");
@@ -55,7 +53,9 @@ class ReconcileModelTest {
             new ReconcileLimits(
                     Duration.ofDays(1), Duration.ZERO, Integer.MAX_VALUE, Duration.ofSeconds(5));
 
-    /** The node, its log and the fold of it. */
+    /**
+ * Simulates the node, its event log and the metadata fold.
+ */
     private static final class World
             implements LocalShards, KnownShards.Source, ShardFacts, Pauses {
         final Random random;
@@ -232,7 +232,9 @@ class ReconcileModelTest {
                     .run();
         }
 
-        /** Nothing is stored or deleted any more, and the publisher catches up. */
+        /**
+ * Stops concurrent changes and lets the publisher catch up.
+ */
         void calmDown() {
             lively = false;
             while (!unpublished.isEmpty()) {
@@ -259,7 +261,7 @@ class ReconcileModelTest {
             World world = new World(new Random(seed + i), 12);
             world.round();
             world.calmDown();
-            world.assertAgreed(world.told, "what was told, seed " + (seed + i));
+            world.assertAgreed(world.told, "reported shards, seed " + (seed + i));
 
             world.told.clear();
             world.round();
@@ -302,7 +304,7 @@ class ReconcileModelTest {
             ShardId lost = world.ids.getLast();
             world.rows.put(lost, ShardState.STORED);
             assertForeign(world);
-            assertThat(world.told).as("what is missing is told").containsExactly(lost);
+            assertThat(world.told).as("missing shards are still reported").containsExactly(lost);
             assertThat(world.rows.keySet()).doesNotContainAnyElementsOf(strangers);
         }
     }
@@ -329,7 +331,9 @@ class ReconcileModelTest {
         return world;
     }
 
-    /** Shards on the disk, some of which metadata has no word of; and nothing else. */
+    /**
+ * Resets the world to {@code onDisk} shards, of which {@code count} are unknown to the metadata, and returns the unknown ones.
+ */
     private static Set<ShardId> strangers(World world, int onDisk, int count) {
         world.disk.clear();
         world.rows.clear();

@@ -21,7 +21,9 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Every frame survives the trip, in pieces too; anything else is a typed answer. */
+/**
+ * Tests that every frame round-trips, even when fragmented, and that invalid input yields a Malformed frame.
+ */
 class FrameDecoderTest {
     private static final ShardId SHARD =
             new ShardId(new ChunkId(new StreamId(new UUID(0x0102030405060708L, -2)), 7), 13);
@@ -58,7 +60,9 @@ class FrameDecoderTest {
                             12,
                             new TraceContext("0123456789abcdef".repeat(2), "fedcba9876543210")));
 
-    /** What 64 cases may leave, amply. */
+    /**
+ * Ample space for the unread bytes of 64 cases.
+ */
     private static final int WIRE_BYTES = 64 << 10;
 
     private static final List<byte[]> ENCODED =
@@ -150,7 +154,7 @@ class FrameDecoderTest {
         assertThat(Frame.Hello.of(1, 10, 10).agree(now)).isEqualTo(1);
         assertThat(now.agree(now)).isEqualTo(Frame.Hello.VERSION_NOW);
         assertThat(now.agree(new Frame.Hello(9, 2, 1024, 1, 1))).isEqualTo(Frame.Hello.VERSION_NOW);
-        // the first builds say nothing of an oldest version
+        // The first builds did not send an oldest version.
         assertThat(now.agree(new Frame.Hello(1, 0, 1024, 1, 1))).isEqualTo(1);
         assertThatThrownBy(() -> now.agree(new Frame.Hello(9, 8, 1024, 1, 1)))
                 .isInstanceOf(ShardException.class)
@@ -158,10 +162,8 @@ class FrameDecoderTest {
     }
 
     /**
-     * Random bytes, and real frames with bytes changed, cut at random: never an exception, and a
-     * buffer that nobody leaks. A case costs about a microsecond: one input buffer is changed in
-     * place, and the decoder is called as its channel would call it, without the channel.
-     */
+ * Fuzzes the decoder with random bytes and with mutated or truncated frames, checking for exceptions and buffer leaks. A case takes about a microsecond because one input buffer is reused and the decoder is called without a channel.
+ */
     @Test
     void survivesNoise() throws Exception {
         long seed = Long.getLong("seed", System.nanoTime());
@@ -180,7 +182,7 @@ class FrameDecoderTest {
                 decoder = new FrameDecoder();
                 wire.clear();
             } else {
-                wire.discardReadBytes(); // what is left waits for more, as in a channel
+                wire.discardReadBytes(); // Unread bytes wait for more input, as in a channel.
             }
             if (wire.refCnt() != 1) {
                 throw new AssertionError("leaked: -Dseed=" + seed + ", case " + done);
@@ -197,7 +199,9 @@ class FrameDecoderTest {
         assertThat(seen[1]).isGreaterThan(done / 8);
     }
 
-    /** Adds one case behind what waits in the buffer. */
+    /**
+ * Appends one fuzz case to the buffer.
+ */
     private static void noise(SplittableRandom random, ByteBuf wire) {
         if (random.nextInt(4) == 0) {
             for (int words = random.nextInt(25); words > 0; words--) {
@@ -216,7 +220,9 @@ class FrameDecoderTest {
         }
     }
 
-    /** As a channel calls a decoder; whether it gave the connection up. */
+    /**
+ * Drives the decoder as a channel would. Returns whether it reported a connection-level error.
+ */
     private static boolean decodeAll(
             FrameDecoder decoder, ByteBuf wire, List<Object> frames, int[] seen) {
         boolean over = false;
@@ -252,7 +258,9 @@ class FrameDecoderTest {
         return frames;
     }
 
-    /** Whether the decoder gave the connection up. */
+    /**
+ * Drains the channel. Returns whether the decoder reported a connection-level error.
+ */
     private static boolean drain(
             EmbeddedChannel channel, @org.jspecify.annotations.Nullable List<Frame> into) {
         boolean over = false;

@@ -27,7 +27,9 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** A throw-away cluster CA whose files live in a test's folder. */
+/**
+ * A temporary cluster CA that keeps its files in a test directory.
+ */
 public final class TestAuthority {
     private static final X500Principal NAME = new X500Principal("CN=test cluster");
     private final Path directory;
@@ -42,17 +44,23 @@ public final class TestAuthority {
                 certificate(NAME, keys, null, validity()));
     }
 
-    /** Files of a process called {@code cyx://ROLE/NAME}. */
+    /**
+ * Issues TLS files for the identity {@code cyx://ROLE/NAME}.
+ */
     public TlsFiles issue(String role, String name) {
         return issue(role, name, validity());
     }
 
-    /** A certificate that ran out yesterday. */
+    /**
+ * Issues a certificate that expired yesterday.
+ */
     public TlsFiles issueExpired(String role, String name) {
         return issue(role, name, Duration.ofDays(-1));
     }
 
-    /** A new certificate and key in the files of an old one. */
+    /**
+ * Replaces the certificate and key in existing files.
+ */
     public void renew(TlsFiles files, String role, String name) {
         TlsFiles fresh = issue(role, name);
         try {
@@ -64,7 +72,9 @@ public final class TestAuthority {
         }
     }
 
-    /** Puts what the files hold on the revocation list, alone. */
+    /**
+ * Writes a revocation list that contains only the given certificate.
+ */
     public void revoke(TlsFiles files) {
         try {
             BigInteger revoked = PeerTls.certificate(files).getSerialNumber();

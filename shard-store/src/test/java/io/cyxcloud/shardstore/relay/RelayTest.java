@@ -54,7 +54,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that listen on nothing, reached over real sockets by clients that know of no relay. */
+/**
+ * Tests relayed nodes over real sockets, with clients that are unaware of the relay.
+ */
 class RelayTest {
     private static final NodeId NODE = new NodeId("n1");
     private static final int MEBIBYTE = 1 << 20;
@@ -111,11 +113,11 @@ class RelayTest {
                     .isEqualTo(written.get(i));
         }
         long bytes = written.stream().mapToLong(each -> each.length).sum();
-        assertThat(relay.stats().connectionCount()).as("all share one").isEqualTo(1);
+        assertThat(relay.stats().connectionCount()).as("all requests share one connection").isEqualTo(1);
         assertThat(relay.stats().bytesToNodes()).isGreaterThan(bytes);
         assertThat(relay.stats().bytesFromNodes()).isGreaterThan(bytes);
 
-        // who is no node of the relay's is not there, and says so at once
+        // A request for an unregistered node fails immediately.
         assertThatThrownBy(() -> client.ping(new NodeId("n2"), at).get(5, TimeUnit.SECONDS))
                 .cause()
                 .isInstanceOf(ShardException.class);
@@ -162,7 +164,7 @@ class RelayTest {
         assertThat(get(at, 0, MEBIBYTE)).as("meanwhile").hasSize(MEBIBYTE);
         await().until(() -> relay.stats().connectionCount() == 1);
         assertThat(relay.stats().bytesFromNodes())
-                .as("what the kernel's buffers take, and not what was asked for")
+                .as("only the kernel buffers fill, not the full requested size")
                 .isLessThan(count * 8L * MEBIBYTE / 2);
         slow.close().sync();
     }
@@ -232,7 +234,7 @@ class RelayTest {
         assertThat(relay.stats().nodeCount()).isZero();
         assertThat(stranger.current()).isEmpty();
 
-        // a relay is to be one
+        // A relay needs a relay certificate.
         assertThatThrownBy(() -> new Relay(at, LIMITS, gatewayTls, threads))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("cyx://gateway/g1");
@@ -245,7 +247,7 @@ class RelayTest {
                 .cause()
                 .isInstanceOf(ShardException.class);
 
-        // clients are the nodes' to judge: the relay lets them through, and learns nothing
+        // The relay forwards any client, and the node authenticates it.
         ShardClient foreign = client(other.issue("gateway", "g1"));
         assertThatThrownBy(() -> foreign.ping(new NodeId("n2"), at).get(10, TimeUnit.SECONDS))
                 .cause()
@@ -303,11 +305,10 @@ class RelayTest {
     }
 
     /**
-     * A node that does not listen.
-     *
-     * @param shown to relays
-     * @param served to clients
-     */
+ * Starts a node that does not listen.
+ * @param shown credentials presented to relays
+ * @param served credentials presented to clients
+ */
     private RelayedEndpoint node(NodeId id, TlsFiles shown, TlsFiles served, NodeEndpoint... relays)
             throws IOException {
         ShardServer server =

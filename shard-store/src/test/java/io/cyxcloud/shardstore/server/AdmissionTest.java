@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import org.junit.jupiter.api.Test;
 
-/** Bytes in flight are bounded for each connection and for the node; what is refused takes none. */
+/**
+ * Tests the in-flight byte limits per connection and per node, and that rejected requests consume no budget.
+ */
 final class AdmissionTest {
     private final Admission admission = new Admission(new Budget(10, 1_000));
     private final Budget one = new Budget(10, 400);
@@ -16,7 +18,7 @@ final class AdmissionTest {
         assertThat(admission.tryTake(one, 300)).isNull();
         assertThat(admission.tryTake(one, 200)).isEqualTo(ShardFailure.BUSY);
         assertThat(admission.node().byteCount()).isEqualTo(300);
-        assertThat(admission.tryTake(other, 600)).as("another's share").isNull();
+        assertThat(admission.tryTake(other, 600)).as("another connection has its own budget").isNull();
         admission.give(one, 300);
         assertThat(admission.tryTake(one, 200)).isNull();
     }

@@ -25,14 +25,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** A node that keeps shards on the heap and answers from other threads, as a disk would. */
+/**
+ * A shard handler that stores shards on the heap and responds asynchronously, as a disk would.
+ */
 public final class MemoryShards implements ShardHandler {
     public final Map<ShardId, byte[]> shards = new ConcurrentHashMap<>();
 
-    /** Puts wait for this before they are answered. */
+    /**
+ * Puts do not complete until this future does.
+ */
     public volatile CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
 
-    /** Flips a bit of what is read, behind the checksums. */
+    /**
+ * Flips a bit in read data after its checksums are computed.
+ */
     public volatile boolean corrupting;
 
     private final Executor executor;

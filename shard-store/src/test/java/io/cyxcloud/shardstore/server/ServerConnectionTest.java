@@ -35,7 +35,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One connection without a socket; afterwards every byte and every share of a budget is back. */
+/**
+ * Tests one server connection without a socket, and checks that all buffers and budget are released afterwards.
+ */
 class ServerConnectionTest {
     private static final int PATIENT_MS = 60_000;
     private static final int HASTY_MS = 400;
@@ -185,7 +187,7 @@ class ServerConnectionTest {
         greet();
         shards.shards.put(shard(), new byte[300_000]);
         channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
-        assertThat(answers(new Frame.Get(1, shard(), 0, 300_000))).hasSize(1); // GET_BEGIN alone
+        assertThat(answers(new Frame.Get(1, shard(), 0, 300_000))).hasSize(1); // Only GET_BEGIN is sent.
         assertThat(admission.node().byteCount()).isGreaterThan(300_000);
         Awaitility.await()
                 .atMost(5, TimeUnit.SECONDS)
@@ -196,7 +198,9 @@ class ServerConnectionTest {
                 });
     }
 
-    /** Sequences of frames with flipped bytes: typed answers only, and everything is given back. */
+    /**
+ * Fuzzes frame sequences with mutated bytes and checks that nothing throws or leaks.
+ */
     @Test
     void survivesNoise() {
         long seed = Long.getLong("seed", System.nanoTime());

@@ -38,7 +38,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients that ask for more than they read, written frame by frame. */
+/**
+ * Tests clients that request more data than they read, using raw frames.
+ */
 class SlowReaderTest {
     private static final int SHARD_BYTES = 12 << 20;
     private static final ShardId SHARD =
@@ -137,7 +139,7 @@ class SlowReaderTest {
         stream(quic).writeAndFlush(new Frame.Ping(2)).sync();
         assertThat(heard.poll(20, TimeUnit.SECONDS)).isEqualTo(new Frame.Pong(2));
 
-        // what is no frame ends its stream alone, too
+        // Malformed input also closes only its own stream.
         Channel wild = stream(quic);
         wild.writeAndFlush(wild.alloc().directBuffer().writeInt(-1).writeZero(100)).sync();
         Awaitility.await()

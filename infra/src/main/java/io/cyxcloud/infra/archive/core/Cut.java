@@ -6,22 +6,18 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * One step of an export: a file of records and how far the log is exported with it. A step counts
- * from when its manifest, which this is, is there; each names the digest of the one before, so that
- * the digest of the last one vouches for all.
- *
- * @param format of the manifest and its file
- * @param number from 1 on, without gaps
- * @param previous BLAKE3 of the manifest before in hex; empty for the first
- * @param madeMs when the ends were taken, Unix ms
- * @param cluster id of the Kafka cluster that it is the log of
- * @param whole whether causes are there for all effects that are: an import stops behind the last
- *     whole step
- * @param file name of the file of records
- * @param blake3 of the file, in hex
- * @param recordCount records in the file
- * @param recordsBefore records in the files before
- * @param ends by topic, for each partition the offset of the first record that is not exported
+ * The manifest of one export step: a file of records and the offsets exported so far. A step is committed once its manifest exists. Each manifest contains the digest of the previous one, so the last digest verifies the entire export. The component names are the JSON field names of the stored format.
+ * @param format the format version of the manifest and its file
+ * @param number the step number, contiguous from 1
+ * @param previous the BLAKE3 of the previous manifest in hex; empty for the first
+ * @param madeMs when the end offsets were taken, in Unix ms
+ * @param cluster the id of the exported Kafka cluster
+ * @param whole whether the export is causally consistent at this step; an import stops after the last such step
+ * @param file the name of the records file
+ * @param blake3 the BLAKE3 of the records file in hex
+ * @param recordCount the number of records in the file
+ * @param recordsBefore the number of records in earlier files
+ * @param ends the first unexported offset of each partition, by topic
  */
 public record Cut(
         int format,
@@ -35,26 +31,32 @@ public record Cut(
         long recordCount,
         long recordsBefore,
         Map<String, List<Long>> ends) {
-    /** What this software writes, and the newest that it reads. */
+    /**
+ * The format that this version writes, and the newest that it reads.
+ */
     public static final int FORMAT = 1;
 
     public Cut {
         ends = new TreeMap<>(ends);
     }
 
-    /** The name of a step's manifest. */
+    /**
+ * Returns the file name of a step's manifest.
+ */
     public static String manifest(long number) {
         return String.format(Locale.ROOT, "%010d.json", number);
     }
 
     /**
-     * The name of a step's records: of rivals that write the same step, neither harms the other.
-     */
+ * Returns the file name of a step's records. It includes the digest, so concurrent writers cannot collide.
+ */
     public static String records(long number, String blake3) {
         return String.format(Locale.ROOT, "%010d-%s.avro", number, blake3.substring(0, 16));
     }
 
-    /** Records in all files so far. */
+    /**
+ * Returns the number of records up to and including this step.
+ */
     public long recordsSoFar() {
         return recordsBefore + recordCount;
     }

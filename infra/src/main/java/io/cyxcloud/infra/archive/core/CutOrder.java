@@ -7,13 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * In which order the ends of topics are taken: an effect's before its cause's, so that no effect is
- * exported without its cause.
- *
- * <p>What would follow from another order: a commit without the placement of its chunks is an
- * object that nobody finds; a released stream without the deletion that released it is a living
- * object whose shards are deleted one day; an object event without its stream events makes
- * placement believe that these were told.
+ * Defines the order in which topics' end offsets are taken. Effects come before their causes, so that no effect is exported without its cause.
+ * 
+ * <p>Any other order is unsafe. A commit without its chunk placements is an unreadable object. A stream release without the deletion that caused it eventually deletes a live object's shards. An object event without its stream events makes placement assume that they were already emitted.
  */
 public final class CutOrder {
     private static final List<List<Topic<?>>> EFFECTS_FIRST =
@@ -24,7 +20,9 @@ public final class CutOrder {
 
     private CutOrder() {}
 
-    /** The topics that are exported, in groups; what is in the last has no cause in the others. */
+    /**
+ * Returns the exported topics in ordered groups. The last group has no causes in the others.
+ */
     public static List<List<Topic<?>>> groups() {
         List<List<Topic<?>>> groups = new ArrayList<>(EFFECTS_FIRST);
         groups.add(topics().stream().filter(CutOrder::isLast).toList());

@@ -20,7 +20,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Holds what metadata says of a chunk against what its object and its storage class ask for. */
+/**
+ * Checks a chunk's metadata against the requirements of its object and storage class.
+ */
 public final class ChunkCheck {
     private final ClusterMap map;
     private final Set<String> datacenters;
@@ -35,10 +37,9 @@ public final class ChunkCheck {
     }
 
     /**
-     * What is wrong with a chunk.
-     *
-     * @param location null when metadata does not know it
-     */
+ * Returns the chunk's findings.
+ * @param location null if metadata has no placement for the chunk
+ */
     public List<Finding> check(StreamUse use, ChunkId chunk, @Nullable ChunkLocation location) {
         if (location == null) {
             return List.of(Finding.ofChunk(FindingKind.CHUNK_UNKNOWN, use, chunk, "no placement"));
@@ -55,10 +56,9 @@ public final class ChunkCheck {
     }
 
     /**
-     * Whether shards of it are not left.
-     *
-     * @param use null when it is not known who needs it
-     */
+ * Returns a finding if any shard is unavailable.
+ * @param use the referencing object, or null if unknown
+ */
     public static Optional<Finding> lost(@Nullable StreamUse use, ChunkLocation location) {
         ChunkHealth health = location.health();
         int total = location.scheme().totalShards();
@@ -73,7 +73,9 @@ public final class ChunkCheck {
         return Optional.of(Finding.ofChunk(kind, use, location.chunk(), detail));
     }
 
-    /** Spare copies count, too. */
+    /**
+ * Checks that all shards, including spare copies, are in the bucket's region.
+ */
     private Optional<String> outside(ChunkLocation location) {
         StorageClass rules = location.rules();
         String places =
@@ -89,7 +91,9 @@ public final class ChunkCheck {
                 : Optional.of("on " + places + ", bound to " + rules.datacenters());
     }
 
-    /** Each index counts once: where it has copies, in the emptiest datacenter. */
+    /**
+ * Checks the placement rules. A shard with several copies counts once, in the emptiest datacenter.
+ */
     private Optional<String> misplaced(ChunkLocation location) {
         Map<String, Integer> counts = new TreeMap<>();
         Set<NodeInfo> taken = new HashSet<>();

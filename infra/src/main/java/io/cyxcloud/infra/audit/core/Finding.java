@@ -6,13 +6,12 @@ import io.cyxcloud.events.value.ShardId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that is not as it should be.
- *
- * @param use who needs the chunk; null when it was found on a node, whoever needs it
- * @param chunk null when it is about a node as a whole
- * @param index of the shard; -1 when it is about the chunk as a whole
- * @param node null when it is about no node in particular
- * @param detail one line
+ * An inconsistency that an audit found.
+ * @param use the object or part that references the chunk; null if found in a node's inventory
+ * @param chunk null if the finding is about an entire node
+ * @param index the shard index; -1 if the finding is about the entire chunk
+ * @param node null if no particular node is involved
+ * @param detail a one-line description
  */
 public record Finding(
         FindingKind kind,
@@ -35,20 +34,28 @@ public record Finding(
         return new Finding(FindingKind.NODE_SILENT, null, null, -1, node, detail);
     }
 
-    /** What makes two findings the same, whoever came upon it and how. */
+    /**
+ * Returns the identity of this finding, regardless of how it was discovered.
+ */
     public Subject subject() {
         return new Subject(kind, chunk, index, node);
     }
 
-    /** The same, seen from the same side. */
+    /**
+ * Returns the identity of this finding together with the referencing object.
+ */
     public Sighting sighting() {
         return new Sighting(subject(), use);
     }
 
-    /** What a finding is about, and who needs it. */
+    /**
+ * A finding's subject and the object or part that references it.
+ */
     public record Sighting(Subject subject, @Nullable StreamUse use) {}
 
-    /** What a finding is about. */
+    /**
+ * The kind and location of a finding.
+ */
     public record Subject(
             FindingKind kind, @Nullable ChunkId chunk, int index, @Nullable NodeId node) {}
 }

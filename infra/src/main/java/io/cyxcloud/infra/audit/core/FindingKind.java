@@ -1,18 +1,22 @@
 package io.cyxcloud.infra.audit.core;
 
-/** What may be wrong. */
+/**
+ * The kinds of audit finding.
+ */
 public enum FindingKind {
-    /** An object needs the chunk, and metadata has no placement of it. */
-    CHUNK_UNKNOWN("metadata does not know the chunk"),
-    BELOW_QUORUM("fewer shards are left than its write quorum"),
-    INCOMPLETE("not all of its shards are left"),
-    MISPLACED("its shards lie where its storage class does not allow it"),
-    OUTSIDE_REGION("shards of it are outside of its bucket's region"),
-    SHARD_ABSENT("metadata counts on the shard, and the node does not have it"),
-    SHARD_UNCOUNTED("the node has the shard, and metadata does not count it"),
-    SHARD_MISFIT("the shard has another length than its chunk's"),
-    SHARD_CORRUPT("the shard's bytes are not those that were stored"),
-    NODE_SILENT("the node does not answer, what it holds is not known");
+    /**
+ * An object references the chunk, but metadata has no placement for it.
+ */
+    CHUNK_UNKNOWN("the chunk is missing from metadata"),
+    BELOW_QUORUM("fewer shards are available than the write quorum"),
+    INCOMPLETE("some shards are unavailable"),
+    MISPLACED("shard placement violates the storage class"),
+    OUTSIDE_REGION("shards are outside the bucket's region"),
+    SHARD_ABSENT("the shard is in metadata but not on the node"),
+    SHARD_UNCOUNTED("the shard is on the node but not counted in metadata"),
+    SHARD_MISFIT("the shard's length does not match its chunk"),
+    SHARD_CORRUPT("the shard is corrupt"),
+    NODE_SILENT("the node did not respond, so its shards were not checked");
 
     private final String text;
 
@@ -20,7 +24,9 @@ public enum FindingKind {
         this.text = text;
     }
 
-    /** For people, one line. */
+    /**
+ * Returns a one-line description for operators.
+ */
     public String text() {
         return text;
     }

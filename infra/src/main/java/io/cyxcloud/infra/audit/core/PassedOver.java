@@ -8,7 +8,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Nodes that were not asked, because nothing on them counted at that moment. Thread-safe. */
+/**
+ * The nodes that an audit skipped because their shards did not count at the time. Thread-safe.
+ */
 public final class PassedOver {
     private final Set<NodeId> nodes = ConcurrentHashMap.newKeySet();
 
@@ -17,17 +19,15 @@ public final class PassedOver {
     }
 
     /**
-     * What is not known of them. What objects need was looked at without them, which is right as
-     * long as nothing on them counts; of inventories theirs is left out.
-     *
-     * @param now when all was looked at
-     * @param inventories whether all that nodes have was to be looked at
-     */
+ * Returns a finding for each skipped node that leaves a gap in the audit. Skipping is harmless for referenced shards while the node's shards still do not count, but its inventory is always unchecked.
+ * @param now the cluster map at the end of the audit
+ * @param inventories whether the audit included node inventories
+ */
     public List<Finding> findings(ClusterMap now, boolean inventories) {
         return nodes.stream()
                 .sorted()
                 .filter(node -> isOpen(now.node(node).map(info -> info.health()), inventories))
-                .map(node -> Finding.ofNode(node, "it counted as failed, and was not asked"))
+                .map(node -> Finding.ofNode(node, "skipped because it was marked as failed"))
                 .toList();
     }
 

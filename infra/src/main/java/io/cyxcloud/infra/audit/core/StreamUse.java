@@ -5,7 +5,9 @@ import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionName;
 
-/** Who needs a stream. */
+/**
+ * The object version or upload part that references a stream.
+ */
 public sealed interface StreamUse {
     String bucketName();
 
@@ -24,7 +26,9 @@ public sealed interface StreamUse {
             StreamManifest stream)
             implements StreamUse {}
 
-    /** A part of a multipart upload that goes on. */
+    /**
+ * A part of an in-progress multipart upload.
+ */
     record OfPart(
             String bucketName,
             BucketId bucket,

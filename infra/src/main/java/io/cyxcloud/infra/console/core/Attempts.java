@@ -4,8 +4,7 @@ import io.cyxcloud.events.memory.BoundedMaps;
 import java.util.Map;
 
 /**
- * Failed attempts to sign in, by address: so many in a minute, and the next minute none. Of more
- * addresses than it has room for it forgets the oldest. Thread-safe.
+ * Limits failed sign-in attempts per address. An address that reaches the limit is blocked until its one-minute window ends. When the table is full, the oldest address is evicted. Thread-safe.
  */
 public final class Attempts {
     static final int ADDRESSES_MAX = 1_000;
@@ -16,12 +15,13 @@ public final class Attempts {
     private final int failuresMax;
     private final Map<String, Failed> failed = BoundedMaps.fifo(ADDRESSES_MAX);
 
-    /** None yet. */
     public Attempts(int failuresMax) {
         this.failuresMax = failuresMax;
     }
 
-    /** Whether another one may be made. */
+    /**
+ * Returns whether the address may make another attempt.
+ */
     public synchronized boolean mayTry(String address, long nowMs) {
         Failed before = failed.get(address);
         return before == null

@@ -7,11 +7,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Which events somebody wants to see.
- *
- * @param topics names of topics; empty: all but the loud ones
- * @param words each must be a value somewhere in the event, as a whole: a node's id, for one; of
- *     the alternatives of a word any will do
+ * Selects the events that a listener receives.
+ * @param topics topic names; empty selects all except the high-volume topics
+ * @param words search terms, such as a node id, which must all match. Each term is a set of alternatives, one of which must equal a value in the event.
  */
 public record EventFilter(Set<String> topics, Set<Set<String>> words) {
     private static final Set<String> LOUD =
@@ -22,12 +20,16 @@ public record EventFilter(Set<String> topics, Set<Set<String>> words) {
         words = Set.copyOf(words);
     }
 
-    /** Whether events of the topic are wanted at all. */
+    /**
+ * Returns whether the filter selects the topic.
+ */
     public boolean wants(String topic) {
         return topics.isEmpty() ? !LOUD.contains(topic) : topics.contains(topic);
     }
 
-    /** Whether an event of such a topic is wanted. */
+    /**
+ * Returns whether an event matches all search terms.
+ */
     public boolean matches(JsonNode event) {
         return words.stream().allMatch(any -> mentions(event, any));
     }

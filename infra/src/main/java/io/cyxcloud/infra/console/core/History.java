@@ -4,14 +4,18 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** The last hour of samples, one in five seconds at most. Thread-safe. */
+/**
+ * Keeps the last hour of samples, at most one per five seconds. Thread-safe.
+ */
 public final class History {
     static final int SAMPLES_MAX = 720;
     static final long BETWEEN_MS = 5_000;
 
     private final Deque<Sample> samples = new ArrayDeque<>();
 
-    /** Takes a sample, unless the last one is too young. */
+    /**
+ * Adds a sample unless the previous one is too recent.
+ */
     public synchronized void add(Sample sample) {
         Sample last = samples.peekLast();
         if (last != null && sample.atMs() - last.atMs() < BETWEEN_MS) {
@@ -23,7 +27,9 @@ public final class History {
         samples.addLast(sample);
     }
 
-    /** The oldest first. */
+    /**
+ * Returns the samples, oldest first.
+ */
     public synchronized List<Sample> samples() {
         return List.copyOf(samples);
     }

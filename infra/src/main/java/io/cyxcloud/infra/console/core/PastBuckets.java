@@ -12,24 +12,24 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Which buckets there were at a time: what there is, and what happened since, backwards. */
+/**
+ * Reconstructs the buckets at a past time by undoing later events on the current buckets.
+ */
 public final class PastBuckets {
     /**
-     * A bucket of then.
-     *
-     * @param now its row; null when it has been deleted since
-     * @param deletedMs when it was, Unix ms; 0 when it still exists
-     */
+ * A bucket that existed at the requested time.
+ * @param now its current row; null if it has been deleted since
+ * @param deletedMs time of deletion in Unix ms; 0 if it still exists
+ */
     public record Bucket(String name, @Nullable BucketRow now, long deletedMs) {}
 
     private PastBuckets() {}
 
     /**
-     * The buckets before these events, by name.
-     *
-     * @param rows of buckets behind some of them, or all
-     * @param since what the log took after the time that is asked for
-     */
+ * Returns the buckets that existed before the given events, sorted by name.
+ * @param rows bucket rows that reflect some or all of the events
+ * @param since the events appended after the requested time
+ */
     public static List<Bucket> before(Collection<BucketRow> rows, Collection<BucketEvent> since) {
         Map<BucketId, Bucket> buckets = new HashMap<>();
         rows.forEach(row -> buckets.put(row.bucket(), new Bucket(row.name(), row, 0)));

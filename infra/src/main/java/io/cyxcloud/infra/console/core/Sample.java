@@ -1,16 +1,15 @@
 package io.cyxcloud.infra.console.core;
 
 /**
- * One moment of the plots.
- *
+ * One data point of the console's plots.
  * @param atMs Unix ms
- * @param objectCommands a second
- * @param shardEvents a second
- * @param readP99Us of the slowest node, microseconds
- * @param writeP99Us of the slowest node, microseconds
- * @param repairsUnderWay chunks
- * @param rebuiltInMinute shards
- * @param incompleteCount chunks that miss shards
+ * @param objectCommands object commands per second
+ * @param shardEvents shard events per second
+ * @param readP99Us read p99 of the slowest node, in microseconds
+ * @param writeP99Us write p99 of the slowest node, in microseconds
+ * @param repairsUnderWay chunks being repaired
+ * @param rebuiltInMinute shards rebuilt in the last minute
+ * @param incompleteCount chunks with missing shards
  */
 public record Sample(
         long atMs,

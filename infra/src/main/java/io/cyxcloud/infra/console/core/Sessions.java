@@ -5,8 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Who has signed in. A session ends after a fixed time, used or not, and the oldest gives way when
- * there are too many. Thread-safe.
+ * Console sessions. A session expires after a fixed time regardless of use, and the oldest is evicted when the limit is reached. Thread-safe.
  */
 public final class Sessions {
     private final long lifeMs;
@@ -15,25 +14,25 @@ public final class Sessions {
     private record Session(Sight sight, long endMs) {}
 
     /**
-     * None yet.
-     *
-     * @param lifeMs how long each lasts, ms
-     */
+ * Creates an empty session table.
+ * @param lifeMs session lifetime in ms
+ */
     public Sessions(int sessionsMax, long lifeMs) {
         this.lifeMs = lifeMs;
         this.sessions = BoundedMaps.fifo(sessionsMax);
     }
 
     /**
-     * Begins one.
-     *
-     * @param token nobody can guess
-     */
+ * Starts a session.
+ * @param token an unguessable session token
+ */
     public synchronized void begin(String token, Sight sight, long nowMs) {
         sessions.put(token, new Session(sight, nowMs + lifeMs));
     }
 
-    /** What it is shown; empty when there is no such session, or no more. */
+    /**
+ * Returns the session's access level, or empty if it is unknown or has expired.
+ */
     public synchronized Optional<Sight> sight(String token, long nowMs) {
         Session session = sessions.get(token);
         if (session != null && session.endMs <= nowMs) {

@@ -1,9 +1,13 @@
 package io.cyxcloud.infra.console.core;
 
-/** What somebody who has signed in is shown. */
+/**
+ * The data that a signed-in user may view.
+ */
 public enum Sight {
     EVERYTHING,
 
-    /** How nodes and chunks are, and how busy the cluster is; nothing of what clients store. */
+    /**
+ * Node health, chunk health and load, but no stored data.
+ */
     HEALTH
 }

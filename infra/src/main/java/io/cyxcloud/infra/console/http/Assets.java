@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The console's pages, scripts and styles, from the class path: a fixed list. Immutable. */
+/**
+ * The fixed set of pages, scripts and styles that the console serves from the class path. Immutable.
+ */
 final class Assets {
     private static final Map<String, String> TYPES =
             Map.of("html", "text/html", "css", "text/css", "js", "text/javascript");
@@ -27,7 +29,9 @@ final class Assets {
                     "objects.js",
                     "users.js");
 
-    /** What is served at a path. */
+    /**
+ * A static file and its content type.
+ */
     record Asset(String type, Buffer bytes) {}
 
     private final Map<String, Asset> byPath = new LinkedHashMap<>();

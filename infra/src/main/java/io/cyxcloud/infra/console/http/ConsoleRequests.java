@@ -26,8 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers requests: assets and sign-in on the event loop, questions on virtual threads, of which
- * there is a bounded number. Without a session there is nothing but assets and sign-in.
+ * Routes console requests. Assets and sign-in are handled on the event loop, and API queries on a bounded number of virtual threads. Everything except assets and sign-in requires a session.
  */
 final class ConsoleRequests implements Handler<HttpServerRequest> {
     static final String COOKIE = "cyx-session";
@@ -39,7 +38,9 @@ final class ConsoleRequests implements Handler<HttpServerRequest> {
     private static final Set<String> OF_HEALTH =
             Set.of("/api/status", "/api/series", "/api/history");
 
-    /** Only what this server serves, and nothing written into the page. */
+    /**
+ * Allows only resources from this server, and no inline scripts or styles.
+ */
     private static final String POLICY =
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
                     + " connect-src 'self'; base-uri 'none'; form-action 'none';"
@@ -67,19 +68,19 @@ final class ConsoleRequests implements Handler<HttpServerRequest> {
                 .putHeader("Cross-Origin-Resource-Policy", "same-origin")
                 .putHeader("Cache-Control", "no-store");
         String path = request.path();
-        Sight sight = sight(request).orElse(null); // once: a session may end any moment
+        Sight sight = sight(request).orElse(null); // Read once, because the session may expire at any time.
         if (path == null || !path.startsWith(API + "/")) {
             asset(request, path == null ? "" : path);
         } else if (path.equals(SESSION)) {
             session(request);
         } else if (!request.method().equals(HttpMethod.GET)) {
-            fail(request, 405, "only GET");
+            fail(request, 405, "only GET is allowed");
         } else if (sight == null) {
             fail(request, 401, "sign in first");
         } else if (sight == Sight.HEALTH && !OF_HEALTH.contains(path)) {
-            fail(request, 403, "this key pair is shown the cluster's health and no more");
+            fail(request, 403, "this key pair can only view cluster health");
         } else if (!questions.tryAcquire()) {
-            fail(request, 503, "too many requests at once");
+            fail(request, 503, "too many concurrent requests");
         } else {
             Context context = vertx.getOrCreateContext();
             Map<String, String> parameters = parameters(request);
@@ -113,7 +114,7 @@ final class ConsoleRequests implements Handler<HttpServerRequest> {
             if (found.isPresent()) {
                 json(request, 200, text);
             } else {
-                fail(request, 404, "there is nothing here");
+                fail(request, 404, "not found");
             }
         });
     }
@@ -128,16 +129,16 @@ final class ConsoleRequests implements Handler<HttpServerRequest> {
             }
             case MetadataUnavailableException unavailable -> {
                 status = 503;
-                why = "metadata does not answer: " + unavailable.getMessage();
+                why = "metadata is unavailable: " + unavailable.getMessage();
             }
             case LogUnavailableException unavailable -> {
                 status = 503;
-                why = "the log does not answer: " + unavailable.getMessage();
+                why = "the event log is unavailable: " + unavailable.getMessage();
             }
             default -> {
                 LOG.error("{} failed", request.path(), e);
                 status = 500;
-                why = "this failed; the log says more";
+                why = "internal error; see the console's log for details";
             }
         }
         context.runOnContext(_ -> fail(request, status, why));
@@ -148,9 +149,9 @@ final class ConsoleRequests implements Handler<HttpServerRequest> {
         boolean read =
                 request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD);
         if (asset.isEmpty()) {
-            fail(request, 404, "there is nothing here");
+            fail(request, 404, "not found");
         } else if (!read) {
-            fail(request, 405, "only GET");
+            fail(request, 405, "only GET is allowed");
         } else {
             Buffer bytes = asset.get().bytes();
             HttpServerResponse response =
@@ -181,14 +182,14 @@ final class ConsoleRequests implements Handler<HttpServerRequest> {
                 setCookie(request, "", 0);
                 var _ = request.response().setStatusCode(204).end();
             }
-            default -> fail(request, 405, "only GET, POST and DELETE");
+            default -> fail(request, 405, "only GET, POST and DELETE are allowed");
         }
     }
 
     private void readKeys(HttpServerRequest request) {
         String type = request.getHeader("Content-Type");
         if (type == null || !type.startsWith("application/json")) {
-            fail(request, 415, "expected JSON"); // a form of another page cannot send that
+            fail(request, 415, "expected JSON"); // CSRF protection: a cross-site form cannot send this content type.
             return;
         }
         Buffer body = Buffer.buffer();
@@ -199,7 +200,7 @@ final class ConsoleRequests implements Handler<HttpServerRequest> {
         });
         request.endHandler(_ -> {
             if (body.length() > ConsoleLimits.BODY_BYTES_MAX) {
-                fail(request, 413, "a key pair is shorter");
+                fail(request, 413, "request body is too large");
             } else {
                 tryKeys(request, body.getBytes());
             }
@@ -213,7 +214,7 @@ final class ConsoleRequests implements Handler<HttpServerRequest> {
                 setCookie(request, token, ConsoleLimits.SESSION_MS / 1_000);
                 var _ = request.response().setStatusCode(204).end();
             }
-            case SignIn.Outcome.Refused() -> fail(request, 403, "not a key pair that may sign in");
+            case SignIn.Outcome.Refused() -> fail(request, 403, "this key pair is not allowed to sign in");
             case SignIn.Outcome.TooMany() -> {
                 request.response().putHeader("Retry-After", "60");
                 fail(request, 429, "too many attempts: wait a minute");
@@ -237,7 +238,7 @@ final class ConsoleRequests implements Handler<HttpServerRequest> {
         if (response.closed()) {
             return;
         }
-        // here, because the first event may come before the next line is through
+        // Set the headers first, because an event may arrive before the subscription call returns.
         response.setChunked(true).putHeader("Content-Type", "text/event-stream");
         EventWriter writer =
                 new EventWriter(context, response, ConsoleLimits.EVENTS_PENDING_MAX, this::remove);
@@ -246,14 +247,14 @@ final class ConsoleRequests implements Handler<HttpServerRequest> {
                 .start(() -> {
                     boolean added;
                     try {
-                        added = api.listen(writer, filter); // may open a feed, which blocks
+                        added = api.listen(writer, filter); // May block while it opens a feed.
                     } catch (RuntimeException e) {
                         explain(context, request, e);
                         return;
                     }
                     context.runOnContext(_ -> {
                         if (!added) {
-                            fail(request, 503, "too many streams of events");
+                            fail(request, 503, "too many event streams");
                         } else if (response.closed()) {
                             remove(writer);
                         } else {
@@ -272,7 +273,7 @@ final class ConsoleRequests implements Handler<HttpServerRequest> {
                             if (sight(request).isPresent()) {
                                 writer.signOfLife();
                             } else {
-                                writer.end(); // the session is over
+                                writer.end(); // The session has expired.
                             }
                         });
         response.closeHandler(_ -> {
@@ -282,7 +283,9 @@ final class ConsoleRequests implements Handler<HttpServerRequest> {
         writer.signOfLife();
     }
 
-    /** Not on the event loop: it waits for a feed that is being opened. */
+    /**
+ * Unsubscribes off the event loop, because the call blocks while a feed is being opened.
+ */
     private void remove(EventWriter writer) {
         var _ = Thread.ofVirtual().name("console-events").start(() -> api.leave(writer));
     }

@@ -20,8 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The console on a port: one event loop, and a virtual thread for each question that waits.
- * Thread-safe. It speaks plain HTTP: beyond this machine it belongs behind something with TLS.
+ * The console's HTTP server: one event loop, plus a virtual thread per blocking query. It serves plain HTTP, so remote access requires a TLS proxy. Thread-safe.
  */
 public final class ConsoleServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleServer.class);
@@ -63,12 +62,11 @@ public final class ConsoleServer implements AutoCloseable {
     }
 
     /**
-     * Returns when the port is bound.
-     *
-     * @param port 0 for a free one
-     * @param keyPairs with which somebody signs in, by what they are shown
-     * @throws UncheckedIOException when it cannot be
-     */
+ * Starts the server and returns once the port is bound.
+ * @param port 0 selects a free port
+ * @param keyPairs the key pairs that may sign in, by access level
+ * @throws UncheckedIOException if the port cannot be bound
+ */
     public static ConsoleServer start(
             String host, int port, Map<Sight, RootCredentials> keyPairs, ConsoleApi api)
             throws InterruptedException {

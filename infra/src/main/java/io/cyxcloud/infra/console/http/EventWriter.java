@@ -7,9 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Writes events to one browser, as server-sent events. Whoever tells them does not wait: what the
- * browser has not taken is counted, and at the limit the connection is closed; the browser may come
- * again. Thread-safe; the response is touched on its event loop only.
+ * Writes server-sent events to one browser without blocking the caller. If too many events are pending, it closes the connection, and the browser may reconnect. Thread-safe; the response is accessed only on its event loop.
  */
 final class EventWriter implements EventStreams.Listener {
     private final Context context;
@@ -19,10 +17,9 @@ final class EventWriter implements EventStreams.Listener {
     private final AtomicInteger pending = new AtomicInteger();
 
     /**
-     * Makes one.
-     *
-     * @param dropped told, on the event loop, when the browser is too slow
-     */
+ * Creates a writer.
+ * @param dropped called on the event loop if the browser is too slow
+ */
     EventWriter(
             Context context,
             HttpServerResponse response,
@@ -39,7 +36,9 @@ final class EventWriter implements EventStreams.Listener {
         write("data: " + event + "\n\n");
     }
 
-    /** Something must be said now and then, or the connection counts as idle. */
+    /**
+ * Sends an SSE comment so that the connection does not time out as idle.
+ */
     void signOfLife() {
         write(": here\n\n");
     }
@@ -59,7 +58,7 @@ final class EventWriter implements EventStreams.Listener {
             if (waiting == pendingMax + 1) {
                 context.runOnContext(_ -> {
                     dropped.accept(this);
-                    response.reset(); // behind what is stuck; then the idle limit closes it
+                    response.reset(); // This is queued behind the stalled writes; the idle timeout then closes the connection.
                 });
             }
             return;

@@ -16,24 +16,31 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Signs in who has the cluster's root key pair, or one that is shown less, and nobody else: the
- * console shows all that there is, and users may not see each other's buckets. Thread-safe.
+ * Authenticates console users. Only the root key pair and the health-only key pair may sign in, because the console shows all buckets and users must not see each other's. Thread-safe.
  */
 final class SignIn {
     private static final int TOKEN_BYTES = 32;
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** How an attempt ended. */
+    /**
+ * The result of a sign-in attempt.
+ */
     sealed interface Outcome {
         record SignedIn(String token) implements Outcome {}
 
-        /** The key pair is another. */
+        /**
+ * The key pair is not accepted.
+ */
         record Refused() implements Outcome {}
 
-        /** Too many were refused lately. */
+        /**
+ * The address has too many recent failures.
+ */
         record TooMany() implements Outcome {}
 
-        /** That was no key pair. */
+        /**
+ * The request body is not valid JSON.
+ */
         record Malformed() implements Outcome {}
     }
 
@@ -50,10 +57,9 @@ final class SignIn {
     }
 
     /**
-     * Tries.
-     *
-     * @param body {@code {"accessKey": ..., "secret": ...}}
-     */
+ * Attempts to sign in.
+ * @param body {@code {"accessKey": ..., "secret": ...}}
+ */
     Outcome tryOnce(String address, byte[] body) {
         if (!attempts.mayTry(address, clock.millis())) {
             return new Outcome.TooMany();
@@ -69,7 +75,7 @@ final class SignIn {
         Sight sight = null;
         for (Map.Entry<Sight, RootCredentials> one : keyPairs.entrySet()) {
             boolean isKeyRight = same(accessKey, one.getValue().accessKey());
-            boolean isSecretRight = same(secret, one.getValue().secret()); // in any case
+            boolean isSecretRight = same(secret, one.getValue().secret()); // Always compare both, to keep the timing constant.
             if (isKeyRight && isSecretRight) {
                 sight = one.getKey();
             }
@@ -94,7 +100,9 @@ final class SignIn {
         sessions.end(token);
     }
 
-    /** In a time that does not tell where they differ. */
+    /**
+ * Compares two strings in constant time.
+ */
     private static boolean same(String given, String right) {
         return MessageDigest.isEqual(
                 given.getBytes(StandardCharsets.UTF_8), right.getBytes(StandardCharsets.UTF_8));

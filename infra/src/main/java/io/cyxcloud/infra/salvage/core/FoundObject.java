@@ -12,9 +12,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * An object, as far as streams say.
- *
- * @param versions at least one; older ones first
+ * An object reconstructed from stream labels.
+ * @param versions at least one version, oldest first
  */
 public record FoundObject(String bucket, String key, List<FoundVersion> versions) {
     private record Name(String bucket, String key) {}
@@ -23,18 +22,17 @@ public record FoundObject(String bucket, String key, List<FoundVersion> versions
         versions = List.copyOf(versions);
     }
 
-    /** The same without the versions behind the newest. */
+    /**
+ * Returns this object with only its newest version.
+ */
     public FoundObject newest() {
         return new FoundObject(bucket, key, List.of(versions.getLast()));
     }
 
     /**
-     * The objects that streams make, by bucket and key. A stream that is no part is a version; of
-     * an upload's parts those count that were sent last for their number, in the order of numbers.
-     * Which parts a client named when it completed the upload, and whether it did, no stream says.
-     *
-     * @param others versions that have no streams
-     */
+ * Groups streams into objects, sorted by bucket and key. A stream outside a multipart upload is one version. An upload becomes one version made of the latest stream for each part number, in part order. Labels do not record whether the upload was completed, or with which parts.
+ * @param others versions that have no streams
+ */
     public static List<FoundObject> of(
             Collection<FoundStream> streams, Collection<FoundVersion> others) {
         SortedMap<Name, List<FoundVersion>> versions =

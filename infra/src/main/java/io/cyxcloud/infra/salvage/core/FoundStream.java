@@ -3,5 +3,7 @@ package io.cyxcloud.infra.salvage.core;
 import io.cyxcloud.events.object.StreamLabel;
 import io.cyxcloud.events.value.StreamManifest;
 
-/** A stream all of whose chunks are there, and what they say of it. */
+/**
+ * A stream whose chunks are all present, with its label.
+ */
 public record FoundStream(StreamManifest manifest, StreamLabel label) {}

@@ -5,14 +5,15 @@ import io.cyxcloud.events.object.StreamOrigin;
 import java.util.List;
 
 /**
- * A version of an object, as far as its streams say, or the log.
- *
- * @param origin what its first stream was written for
- * @param body one stream a part; or inline, without its bytes
- * @param atMs when the last of them was begun, Unix ms
+ * An object version reconstructed from stream labels or from the log.
+ * @param origin the object that its first stream was written for
+ * @param body one stream per part, or an inline body without its bytes
+ * @param atMs when its last stream was started, in Unix ms
  */
 public record FoundVersion(StreamOrigin origin, String storageClass, ObjectBody body, long atMs) {
-    /** What makes it: one stream, or the parts of an upload in order. */
+    /**
+ * Builds a version from a single stream, or from an upload's parts in order.
+ */
     static FoundVersion of(List<FoundStream> streams) {
         FoundStream first = streams.getFirst();
         return new FoundVersion(

@@ -32,8 +32,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Versions whose bytes are in the log alone, as its events say. Those whose bytes are on nodes are
- * folded, too, since they take the places of others. For one thread.
+ * Folds object events to find the versions that are stored inline in the log. Versions stored on nodes are folded too, because they can replace inline ones. Not thread-safe.
  */
 public final class SmallObjects {
     private record Name(BucketId bucket, String key) {}
@@ -47,7 +46,9 @@ public final class SmallObjects {
         }
     }
 
-    /** Those of a key in their order. */
+    /**
+ * Applies an event. The events of a key must arrive in log order.
+ */
     public void apply(ObjectEvent event) {
         switch (event) {
             case ObjectCommitted committed -> fold(committed.key(), lean(committed));
@@ -70,7 +71,9 @@ public final class SmallObjects {
                 });
     }
 
-    /** Of what is on nodes the shards say the rest. */
+    /**
+ * Drops the details of a version stored on nodes, because its stream labels provide them.
+ */
     private static ObjectCommitted lean(ObjectCommitted event) {
         ObjectVersion version = event.version();
         if (version.body() instanceof Inline) {
@@ -95,17 +98,19 @@ public final class SmallObjects {
                 event.nullVersion());
     }
 
-    /** All that there are now; older ones of a key first. */
+    /**
+ * Returns the existing inline versions, oldest first within each key.
+ */
     public List<FoundVersion> versions() {
         List<FoundVersion> versions = new ArrayList<>();
         objects.forEach((name, state) -> {
             String bucket = buckets.get(name.bucket());
             if (bucket == null) {
-                throw new IllegalStateException("nobody created the bucket " + name.bucket());
+                throw new IllegalStateException("no BucketCreated event for bucket " + name.bucket());
             }
             long atMs = 0;
             for (var row : state.versions().reversed()) {
-                atMs = Math.max(atMs, row.modifiedMs()); // gateways' clocks differ
+                atMs = Math.max(atMs, row.modifiedMs()); // Keep the log order even if the gateways' clocks differ.
                 if (row instanceof ObjectRow object && object.version().body() instanceof Inline) {
                     versions.add(found(bucket, name.key(), object.version(), atMs));
                 }

@@ -15,19 +15,26 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has become of a day's payout. A batch has one payment at a time that may take effect; the
- * next is made when the last one is known to be void. For one thread.
+ * The state of one day's payout, folded from the journal. A batch has at most one payment that can take effect; another is signed only once the previous one is known to be void. Not thread-safe.
  */
 public final class Payout {
-    /** What is to be done next. */
+    /**
+ * The next action of a payout.
+ */
     public sealed interface Step {
-        /** Makes a payment, and tells the journal before anything is sent. */
+        /**
+ * Sign a payment and journal it before sending anything.
+ */
         record Sign(int batch, List<Transfer> transfers) implements Step {}
 
-        /** Sees to it that a payment takes effect, or never will, and tells the journal. */
+        /**
+ * Drive a payment to its final outcome and journal that outcome.
+ */
         record Settle(int batch, SignedPayment payment) implements Step {}
 
-        /** Everybody is paid. */
+        /**
+ * All batches are paid.
+ */
         record Done() implements Step {}
     }
 
@@ -40,7 +47,9 @@ public final class Payout {
         this.day = day;
     }
 
-    /** Folds; in the journal's order. Events of other days have no effect. */
+    /**
+ * Applies the next journal event. Events for other days are ignored.
+ */
     public void apply(SettlementEvent event) {
         if (!event.day().equals(day)) {
             return;
@@ -69,17 +78,23 @@ public final class Payout {
         }
     }
 
-    /** What is paid, once that is decided. */
+    /**
+ * Returns the payout plan, once there is one.
+ */
     public Optional<PayoutPlanned> plan() {
         return Optional.ofNullable(plan);
     }
 
-    /** By which the ledger finds the payment of each batch that is paid. */
+    /**
+ * Returns the ledger reference of each paid batch, by batch index.
+ */
     public Map<Integer, String> settled() {
         return Map.copyOf(settled);
     }
 
-    /** Of a payout that is planned. */
+    /**
+ * Returns the next action. The payout must have a plan.
+ */
     public Step next() {
         List<List<Transfer>> batches = plan().orElseThrow().batches();
         for (int batch = 0; batch < batches.size(); batch++) {

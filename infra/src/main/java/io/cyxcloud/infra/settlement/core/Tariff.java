@@ -12,25 +12,23 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What nodes earn, in the ledger's smallest unit.
- *
- * @param gibHour for a GiB stored for an hour
- * @param gibOut for a GiB that gateways read
+ * The prices paid to node operators, in the ledger's smallest unit.
+ * @param gibHour the price of storing one GiB for one hour
+ * @param gibOut the price of one GiB read by gateways
  */
 public record Tariff(BigDecimal gibHour, BigDecimal gibOut) {
     private static final BigDecimal GIB = BigDecimal.valueOf(1L << 30);
 
     public Tariff {
         if (gibHour.signum() < 0 || gibOut.signum() < 0) {
-            throw new IllegalArgumentException("a price is negative");
+            throw new IllegalArgumentException("prices must not be negative");
         }
     }
 
     /**
-     * What is owed for a day, by wallet and in batches.
-     *
-     * @param wallets by node; a node without one gets nothing
-     */
+ * Returns the amounts owed for a day, summed per wallet and split into batches.
+ * @param wallets the wallet of each node; a node without one is not paid
+ */
     public List<List<Transfer>> batches(
             Statement statement, Map<String, String> wallets, int batchSize) {
         Map<String, BigDecimal> owed = new TreeMap<>();
@@ -58,6 +56,6 @@ public record Tariff(BigDecimal gibHour, BigDecimal gibOut) {
         return BigDecimal.valueOf(line.byteHours())
                 .multiply(gibHour)
                 .add(BigDecimal.valueOf(line.egressBytes()).multiply(gibOut))
-                .divide(GIB); // a power of two: exact
+                .divide(GIB); // Division by a power of two is exact.
     }
 }

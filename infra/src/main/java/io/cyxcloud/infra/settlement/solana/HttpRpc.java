@@ -13,7 +13,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Over HTTP. Thread-safe. */
+/**
+ * A Solana JSON-RPC client over HTTP. Thread-safe.
+ */
 public final class HttpRpc implements SolanaRpc, AutoCloseable {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(20);
     private static final int OK = 200;
@@ -42,14 +44,14 @@ public final class HttpRpc implements SolanaRpc, AutoCloseable {
                                 .build(),
                         BodyHandlers.ofByteArray());
         if (answer.statusCode() != OK) {
-            throw new IOException(endpoint.getHost() + " answers " + answer.statusCode());
+            throw new IOException(endpoint.getHost() + " returned HTTP " + answer.statusCode());
         }
         JsonNode said = JSON.readTree(answer.body());
         if (said.hasNonNull("error")) {
             throw new IOException(method + ": " + said.at("/error/message").asText());
         }
         if (!said.has("result")) {
-            throw new IOException(endpoint.getHost() + " speaks no JSON-RPC");
+            throw new IOException(endpoint.getHost() + " did not return a JSON-RPC response");
         }
         return said.get("result");
     }

@@ -23,12 +23,12 @@ import software.sava.core.tx.Instruction;
 import software.sava.core.tx.Transaction;
 
 /**
- * Pays in lamports: a transaction with a transfer for each wallet and a memo. A transaction is
- * found by its signature, takes effect once, and only while the block that it names is a recent
- * one. For one thread.
+ * Pays in lamports, with one transaction per batch that holds a transfer for each wallet and a memo. A transaction is identified by its signature. It takes effect at most once, and only while its block hash is recent. Not thread-safe.
  */
 public final class SolanaLedger implements Ledger {
-    /** A transaction has 1,232 bytes at most; these and the memo are 1,206. */
+    /**
+ * A transaction is limited to 1,232 bytes; 20 transfers and the memo take 1,206.
+ */
     public static final int TRANSFERS_MAX = 20;
 
     private static final PublicKey SYSTEM =
@@ -36,12 +36,16 @@ public final class SolanaLedger implements Ledger {
     private static final PublicKey MEMO =
             PublicKey.fromBase58Encoded("MemoSq4gqABAXKb96qnH8TysNcWxMyWCqXgDLGmfcHr");
 
-    /** Of the system program. */
+    /**
+ * The system program's instruction index for a transfer.
+ */
     private static final int TRANSFER = 2;
 
     private static final Map<String, Object> FINAL = Map.of("commitment", "finalized");
 
-    /** In a row, of a node that cannot be asked. */
+    /**
+ * The number of consecutive RPC failures after which the run fails.
+ */
     private static final int FAILURES_MAX = 30;
 
     private final SolanaRpc rpc;
@@ -50,10 +54,9 @@ public final class SolanaLedger implements Ledger {
     private int failureCount;
 
     /**
-     * Opens it.
-     *
-     * @param payer has what is paid, and the fees
-     */
+ * Creates a ledger.
+ * @param payer the account that funds the payments and fees
+ */
     public SolanaLedger(SolanaRpc rpc, Signer payer, Duration lookEvery) {
         this.rpc = rpc;
         this.payer = payer;
@@ -98,9 +101,9 @@ public final class SolanaLedger implements Ledger {
 
     @Override
     public Outcome settle(SignedPayment payment) throws InterruptedException {
-        String refusal = "no block has taken it in time";
+        String refusal = "the transaction expired before a block included it";
         while (true) {
-            // in this order: what is not known after its last block is final will never be
+            // Read the epoch before the status. A transaction that is still unknown after its last valid block is final can never take effect.
             JsonNode epoch = askUntilAnswered("getEpochInfo", List.of(FINAL));
             Optional<Outcome> known = outcome(payment, epoch, refusal);
             if (known.isPresent()) {
@@ -128,7 +131,7 @@ public final class SolanaLedger implements Ledger {
             }
             return Optional.of(
                     status.hasNonNull("err")
-                            ? new Outcome.Voided("it failed: " + status.get("err"))
+                            ? new Outcome.Voided("the transaction failed: " + status.get("err"))
                             : new Outcome.Settled());
         }
         boolean isOver =
@@ -142,17 +145,20 @@ public final class SolanaLedger implements Ledger {
         return Optional.of(new Outcome.Voided(refusal));
     }
 
-    /** A node that has forgotten a payment knows as little of it as of one that never was. */
+    /**
+ * Checks that the RPC node's history covers the payment. Otherwise a pruned payment would look like one that never took effect.
+ */
     private void requireHistory(SignedPayment payment) throws InterruptedException {
         long first = askUntilAnswered("getFirstAvailableBlock", List.of()).asLong();
         if (first > payment.signedAt()) {
             throw new OperatorException(
-                    "the node of Solana remembers blocks from %d on only, and whether payment %s took effect was decided after %d: ask a node with a longer history"
-                            .formatted(first, payment.reference(), payment.signedAt()));
+                    "the Solana node's history starts at block %d, but payment %s was signed at %d; use an RPC node with a longer history".formatted(first, payment.reference(), payment.signedAt()));
         }
     }
 
-    /** Returns why the node will not take it. */
+    /**
+ * Sends the transaction and returns the error, if the node rejects it.
+ */
     private Optional<String> send(SignedPayment payment) throws InterruptedException {
         String content = Base64.getEncoder().encodeToString(payment.content().toArray());
         try {
@@ -163,7 +169,7 @@ public final class SolanaLedger implements Ledger {
                             Map.of("encoding", "base64", "preflightCommitment", "confirmed")));
             return Optional.empty();
         } catch (IOException e) {
-            return Optional.of(String.valueOf(e.getMessage())); // what became of it is asked next
+            return Optional.of(String.valueOf(e.getMessage())); // The next status check determines the outcome.
         }
     }
 
@@ -182,8 +188,7 @@ public final class SolanaLedger implements Ledger {
                 failureCount++;
                 if (failureCount == FAILURES_MAX) {
                     throw new OperatorException(
-                            "no node of Solana answers, and another run goes on from here: "
-                                    + e.getMessage(),
+                            "the Solana RPC node is unavailable; run the command again to resume: " + e.getMessage(),
                             e);
                 }
                 Thread.sleep(lookEvery);

@@ -4,12 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.List;
 
-/** Asks a node of Solana. */
+/**
+ * A client of a Solana node's JSON-RPC API.
+ */
 public interface SolanaRpc {
     /**
-     * One question of Solana's JSON-RPC API, and its result.
-     *
-     * @throws IOException when the node says no, or nothing; then it may have done it
-     */
+ * Calls a method and returns its result.
+ * @throws IOException if the node returns an error or does not respond; the call may still have taken effect
+ */
     JsonNode ask(String method, List<?> parameters) throws IOException, InterruptedException;
 }

@@ -3,18 +3,13 @@ package io.cyxcloud.infra.simulate.durability;
 import java.util.List;
 
 /**
- * A chunk whose shards are lost independently, each at a constant rate, and rebuilt after times
- * that depend on how many are lost. The chunk is lost when more than {@code parity} are.
- *
- * <p>When another shard is lost, the repair of all begins anew with the time of the new state:
- * exact where times are exponential, and pessimistic otherwise. What is lost together (a rack, a
- * datacenter) is not in it.
- *
- * @param total shards of a chunk
- * @param parity shards that may be lost
- * @param lossesPerYear of one shard
- * @param repairMs from the loss to the repair while 1, 2, ... shards are lost: samples that are
- *     equally likely; as many lists as {@code parity}
+ * Models a chunk whose shards fail independently at a constant rate, with repair times that depend on the number lost. The chunk is lost when more than {@code parity} shards are lost.
+ * 
+ * <p>Each further loss restarts the repair with the time of the new state. This is exact for exponential repair times and pessimistic otherwise. Correlated losses of a rack or datacenter are not modelled.
+ * @param total the shards per chunk
+ * @param parity the number of shard losses tolerated
+ * @param lossesPerYear the loss rate of one shard
+ * @param repairMs equally likely samples of the repair time, one list for each count from 1 to {@code parity} lost shards
  */
 public record FailureModel(
         int total, int parity, double lossesPerYear, List<List<Double>> repairMs) {
@@ -23,7 +18,7 @@ public record FailureModel(
     public FailureModel {
         repairMs = repairMs.stream().map(List::copyOf).toList();
         if (parity < 1 || total <= parity || !(lossesPerYear > 0)) {
-            throw new IllegalArgumentException("expected 1 <= parity < total, and a rate");
+            throw new IllegalArgumentException("expected 1 <= parity < total and a positive loss rate");
         }
         if (repairMs.size() != parity
                 || repairMs.stream().anyMatch(List::isEmpty)
@@ -32,17 +27,23 @@ public record FailureModel(
         }
     }
 
-    /** How often one more is lost while {@code lost} are, a ms. */
+    /**
+ * Returns the rate per ms of a further loss when {@code lost} shards are already lost.
+ */
     double lossRate(int lost) {
         return (total - lost) * lossesPerYear / YEAR_MS;
     }
 
-    /** Mean time of a repair while {@code lost} are. */
+    /**
+ * Returns the mean repair time when {@code lost} shards are lost.
+ */
     public double meanRepairMs(int lost) {
         return repairMs.get(lost - 1).stream().mapToDouble(ms -> ms).average().orElseThrow();
     }
 
-    /** Nines of the chance that a chunk is there after a year. */
+    /**
+ * Returns the probability that a chunk survives one year, as a number of nines.
+ */
     public static double nines(double meanYearsToLoss) {
         return -Math.log10(-Math.expm1(-1 / meanYearsToLoss));
     }

@@ -1,20 +1,18 @@
 package io.cyxcloud.infra.simulate.durability;
 
 /**
- * The birth-death chain over the number of lost shards, with repairs at the rate 1 / mean time,
- * each of which brings all back; absorbed when one more than the parity is lost.
- *
- * <p>From state i a loss comes first with probability p(i), after 1 / (loss + repair rate) on
- * average. With every repair leading to state 0, the mean time to absorption follows from cycles
- * that begin there: mean length of a cycle over its probability of ending in a loss. All terms are
- * positive, so nothing cancels however small the probability is.
+ * Computes the mean time to data loss from a Markov chain over the number of lost shards. Repairs occur at the rate 1 / mean repair time and restore all shards. The chain is absorbed at parity + 1 losses.
+ * 
+ * <p>Every repair returns to state 0, so the mean time to absorption is the mean length of a cycle from state 0 divided by the probability that a cycle ends in data loss. State i lasts 1 / (loss rate + repair rate) on average. All terms are positive, so tiny probabilities cause no numerical cancellation.
  */
 public final class MarkovChain {
     private MarkovChain() {}
 
-    /** Mean time until the chunk is lost, from whole. */
+    /**
+ * Returns the mean time until a fully redundant chunk is lost.
+ */
     public static double meanYearsToLoss(FailureModel model) {
-        double reached = 1; // probability that a cycle comes to this state
+        double reached = 1; // The probability that a cycle reaches the current state.
         double cycleMs = 1 / model.lossRate(0);
         for (int lost = 1; lost <= model.parity(); lost++) {
             double lossRate = model.lossRate(lost);

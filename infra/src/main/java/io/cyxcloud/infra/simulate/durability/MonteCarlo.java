@@ -4,19 +4,15 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * The same by drawing lots: cycles from whole to whole or lost, with repair times drawn from the
- * samples as they are. In a cycle a loss is drawn as likely as a repair and weighed by how likely
- * it really was (importance sampling with balanced failure biasing; Shahabuddin 1994), so that
- * losses of one in 10^15 are seen after some thousand cycles. Of one seed; pure.
+ * Estimates the mean time to data loss by sampling cycles that start at full redundancy and end in repair or loss. Repair times come directly from the measured samples. It uses importance sampling with balanced failure biasing (Shahabuddin 1994): loss and repair are drawn with equal probability and reweighted, so a probability of 10^-15 shows after a few thousand cycles. Deterministic for a seed.
  */
 public final class MonteCarlo {
     private static final double BIAS = 0.5;
 
     /**
-     * An estimate.
-     *
-     * @param relativeError standard error over the mean
-     */
+ * An estimate of the mean time to data loss.
+ * @param relativeError the standard error divided by the mean
+ */
     public record Estimate(double meanYearsToLoss, double relativeError) {}
 
     private MonteCarlo() {}
@@ -39,7 +35,9 @@ public final class MonteCarlo {
                 Math.sqrt(variance / cycles) / loss);
     }
 
-    /** How likely a drawn cycle that ended in a loss was, over how likely it was drawn; else 0. */
+    /**
+ * Samples a biased cycle and returns its likelihood ratio if it ends in data loss, otherwise 0.
+ */
     private static double lossWeight(FailureModel model, SplittableRandom random) {
         double weight = 1;
         for (int lost = 1; lost <= model.parity(); lost++) {
@@ -52,7 +50,9 @@ public final class MonteCarlo {
         return weight;
     }
 
-    /** The length of a cycle, drawn without a bias. */
+    /**
+ * Samples the length of an unbiased cycle.
+ */
     private static double cycleMs(FailureModel model, SplittableRandom random) {
         double ms = exponential(model.lossRate(0), random);
         for (int lost = 1; lost <= model.parity(); lost++) {

@@ -6,13 +6,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster at one moment, as its log and its metadata say.
- *
- * @param atMs Unix ms
- * @param redundancy null when metadata did not tell
- * @param stored null when metadata did not tell
- * @param rebuiltInMinute shards that repair brought back in the last minute
- * @param failedInMinute attempts of repair that failed in the last minute
+ * A snapshot of the cluster's state, from its log and metadata.
+ * @param atMs the time of the snapshot, in Unix ms
+ * @param redundancy null if the metadata service did not respond
+ * @param stored null if the metadata service did not respond
+ * @param rebuiltInMinute shards rebuilt in the last minute
+ * @param failedInMinute repair attempts that failed in the last minute
  * @param alerts active conditions that need an operator
  */
 public record ClusterStatus(
@@ -36,12 +35,16 @@ public record ClusterStatus(
         return Verdict.of(map, nodes, redundancy).with(alerts);
     }
 
-    /** What all nodes that were heard hold. */
+    /**
+ * Returns the bytes used on all nodes with a recent heartbeat.
+ */
     public long usedBytes() {
         return nodes.stream().mapToLong(NodeStatus::usedBytes).sum();
     }
 
-    /** What all nodes may hold. */
+    /**
+ * Returns the total capacity of all nodes.
+ */
     public long capacityBytes() {
         return nodes.stream().mapToLong(NodeStatus::capacityBytes).sum();
     }

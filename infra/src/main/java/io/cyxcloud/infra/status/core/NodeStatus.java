@@ -5,23 +5,25 @@ import io.cyxcloud.events.value.NodeInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node as the cluster map has it, and as it spoke last.
- *
- * @param heartbeat its last one; null when none was heard since the fold began
- * @param heardMs when the log has that, Unix ms; 0 without
+ * A node's cluster map entry and its latest heartbeat.
+ * @param heartbeat null if none has arrived since the fold started
+ * @param heardMs the heartbeat's log timestamp in Unix ms, or 0 if there is none
  */
 public record NodeStatus(NodeInfo info, @Nullable Heartbeat heartbeat, long heardMs) {
-    /** Bytes that it holds; 0 when it was not heard. */
+    /**
+ * Returns the bytes used, or 0 without a heartbeat.
+ */
     public long usedBytes() {
         return heartbeat == null ? 0 : heartbeat.usedBytes();
     }
 
-    /** Bytes that it may hold. */
     public long capacityBytes() {
         return heartbeat == null ? info.capacityBytes() : heartbeat.capacityBytes();
     }
 
-    /** How full it is, 0 to 1, by its capacity or its file system; 0 when it was not heard. */
+    /**
+ * Returns how full the node is, from 0 to 1, relative to its capacity or file system. Returns 0 without a heartbeat.
+ */
     public double fill() {
         if (heartbeat == null) {
             return 0;
@@ -30,7 +32,9 @@ public record NodeStatus(NodeInfo info, @Nullable Heartbeat heartbeat, long hear
         return heartbeat.isFull() ? 1 : usableBytes <= 0 ? 0 : (double) usedBytes() / usableBytes;
     }
 
-    /** What it says is wrong with it; empty when nothing is. */
+    /**
+ * Returns the problem that the node reports, or an empty string.
+ */
     public String complaint() {
         if (heartbeat == null) {
             return "";

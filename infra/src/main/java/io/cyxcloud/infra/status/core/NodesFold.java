@@ -10,8 +10,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Folds the cluster map and heartbeats into a row a node. It holds the newest map and the last
- * heartbeat of each of its nodes, whatever else comes. For one thread.
+ * Folds cluster maps and heartbeats into one row per node. It keeps only the newest map and the latest heartbeat of each node in it. Not thread-safe.
  */
 public final class NodesFold {
     private record Heard(Heartbeat heartbeat, long atMs) {}
@@ -19,7 +18,9 @@ public final class NodesFold {
     private final Map<NodeId, Heard> heard = new HashMap<>();
     private ClusterMap map = ClusterMap.EMPTY;
 
-    /** A map; an older one than the last changes nothing. */
+    /**
+ * Applies a cluster map, unless it is older than the current one.
+ */
     public void apply(ClusterMap read) {
         if (read.epoch() > map.epoch()) {
             map = read;
@@ -29,10 +30,9 @@ public final class NodesFold {
     }
 
     /**
-     * A heartbeat; one of a node that is not in the map is passed over, there will be another.
-     *
-     * @param atMs when the log has it, Unix ms
-     */
+ * Applies a heartbeat. Heartbeats of nodes that are not yet in the map are skipped.
+ * @param atMs the log timestamp, in Unix ms
+ */
     public void apply(Heartbeat heartbeat, long atMs) {
         if (map.node(heartbeat.node()).isPresent()) {
             heard.put(heartbeat.node(), new Heard(heartbeat, atMs));
@@ -43,7 +43,9 @@ public final class NodesFold {
         return map;
     }
 
-    /** Members in the order of their ids; removed nodes are none. */
+    /**
+ * Returns the nodes in id order, excluding removed ones.
+ */
     public List<NodeStatus> nodes() {
         return map.nodes().stream()
                 .filter(node -> !node.isUnder(OrderKind.REMOVED))

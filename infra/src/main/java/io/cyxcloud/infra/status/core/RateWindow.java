@@ -1,8 +1,7 @@
 package io.cyxcloud.infra.status.core;
 
 /**
- * What happened in the last minute, counted in slots of five seconds. Times may come in any order;
- * what is older than the window counts no more. For one thread.
+ * Counts events over the last minute in five-second slots. Timestamps may arrive in any order, and those older than the window are ignored. Not thread-safe.
  */
 public final class RateWindow {
     private static final long SLOT_MS = 5_000;
@@ -13,12 +12,13 @@ public final class RateWindow {
 
     private RateWindow() {}
 
-    /** Of one minute. */
     public static RateWindow ofMinutes() {
         return new RateWindow();
     }
 
-    /** Counts what happened at a time, Unix ms. */
+    /**
+ * Adds events at a time given in Unix ms.
+ */
     public void add(long atMs, long count) {
         long slot = atMs / SLOT_MS;
         int at = (int) Math.floorMod(slot, (long) SLOTS);
@@ -31,7 +31,9 @@ public final class RateWindow {
         }
     }
 
-    /** What happened in the minute until then, to five seconds. */
+    /**
+ * Returns the count for the minute before {@code nowMs}, at five-second resolution.
+ */
     public long sum(long nowMs) {
         long now = nowMs / SLOT_MS;
         long sum = 0;

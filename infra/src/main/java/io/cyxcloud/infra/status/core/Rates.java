@@ -1,9 +1,8 @@
 package io.cyxcloud.infra.status.core;
 
 /**
- * What the log took a second, over the last ten seconds.
- *
- * @param objectCommands puts, deletions and other commands about objects
- * @param shardEvents acknowledged, deleted and missing shards
+ * Records appended per second, averaged over the last ten seconds.
+ * @param objectCommands puts, deletes and other object commands
+ * @param shardEvents events for stored, deleted and missing shards
  */
 public record Rates(double objectCommands, double shardEvents) {}

@@ -8,18 +8,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How many chunks have all their shards, all but one, and so on.
- *
- * @param classes by name
- * @param ageMs how long ago counting began, ms
+ * Chunk counts by storage class and number of available shards.
+ * @param classes sorted by name
+ * @param ageMs the time since counting started
  */
 public record Redundancy(List<OfClass> classes, long ageMs) {
     /**
-     * Chunks of a storage class.
-     *
-     * @param shardCount shards of a whole one
-     * @param levels those with most shards first
-     */
+ * The chunk counts of one storage class.
+ * @param shardCount the shards of a fully redundant chunk
+ * @param levels sorted by available shards, descending
+ */
     public record OfClass(String storageClass, int shardCount, List<ChunkCount> levels) {
         public OfClass {
             levels = List.copyOf(levels);
@@ -30,7 +28,9 @@ public record Redundancy(List<OfClass> classes, long ageMs) {
         classes = List.copyOf(classes);
     }
 
-    /** Adds up what partitions counted. */
+    /**
+ * Sums the counts of all partitions.
+ */
     public static Redundancy of(List<ChunkCount> counts, long ageMs) {
         Map<String, List<ChunkCount>> byClass = new TreeMap<>();
         for (ChunkCount count : counts) {
@@ -50,27 +50,37 @@ public record Redundancy(List<OfClass> classes, long ageMs) {
         return new Redundancy(classes, ageMs);
     }
 
-    /** Chunks with every shard. */
+    /**
+ * Returns the number of chunks with all shards available.
+ */
     public long wholeCount() {
         return sum(count -> count.leftCount() == count.shardCount());
     }
 
-    /** Chunks whose shards are on their way. */
+    /**
+ * Returns the number of chunks whose shards are still being written.
+ */
     public long settlingCount() {
         return sum(ChunkCount::settling);
     }
 
-    /** Chunks that miss shards and can be read. */
+    /**
+ * Returns the number of readable chunks that are missing shards.
+ */
     public long degradedCount() {
         return sum(count -> isDegraded(count) && count.lossesSurvived() >= 0);
     }
 
-    /** Of those, the ones that another loss may take. */
+    /**
+ * Returns the number of degraded chunks that may not survive another loss.
+ */
     public long criticalCount() {
         return sum(count -> isDegraded(count) && count.lossesSurvived() == 0);
     }
 
-    /** Chunks that cannot be read. */
+    /**
+ * Returns the number of unreadable chunks.
+ */
     public long lostCount() {
         return sum(count -> isDegraded(count) && count.lossesSurvived() < 0);
     }
@@ -79,7 +89,9 @@ public record Redundancy(List<OfClass> classes, long ageMs) {
         return sum(_ -> true);
     }
 
-    /** Bytes of all chunks, without parity. */
+    /**
+ * Returns the total size of all chunks, excluding parity.
+ */
     public long dataBytes() {
         return all().stream().mapToLong(ChunkCount::dataBytes).sum();
     }

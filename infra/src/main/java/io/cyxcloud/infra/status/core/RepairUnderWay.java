@@ -5,11 +5,10 @@ import io.cyxcloud.events.value.ChunkId;
 import java.util.List;
 
 /**
- * A command to rebuild or copy shards of a chunk that has not ended yet.
- *
- * @param targets shards of which the outcome is not known, and where they go
- * @param atMs when it was given, Unix ms
- * @param leaseEndMs when it counts as ended in any case, Unix ms
+ * An unfinished command to rebuild or copy shards of a chunk.
+ * @param targets the shards without an outcome yet, and their destinations
+ * @param atMs when the command was issued, in Unix ms
+ * @param leaseEndMs when the command expires, in Unix ms
  */
 public record RepairUnderWay(
         ChunkId chunk,
@@ -22,7 +21,9 @@ public record RepairUnderWay(
         targets = List.copyOf(targets);
     }
 
-    /** Without the shard whose outcome is known now. */
+    /**
+ * Returns a copy without the given shard.
+ */
     RepairUnderWay without(int index) {
         return new RepairUnderWay(
                 chunk,

@@ -13,13 +13,12 @@ import java.util.List;
 import java.util.SequencedMap;
 
 /**
- * Folds repair commands and their outcomes into what is under way and how fast it goes. The two
- * topics have no order between them: an outcome that is read before its command is known by its
- * later time. Where clocks differ by more than a repair takes, a row may be missed, or stay until
- * its lease is over. For one thread.
+ * Folds repair commands and outcomes into the in-flight repairs and the repair rates. The two topics are not ordered relative to each other, so an outcome read before its command is matched by its later timestamp. If clock skew exceeds a repair's duration, a repair may be missed or shown until its lease expires. Not thread-safe.
  */
 public final class RepairsFold {
-    /** Rows kept; more chunks than repair works at. The oldest go. */
+    /**
+ * The row limit, which exceeds the number of concurrent repairs. The oldest rows are evicted.
+ */
     public static final int UNDER_WAY_MAX = 10_000;
 
     private final RateWindow rebuilt = RateWindow.ofMinutes();
@@ -27,7 +26,9 @@ public final class RepairsFold {
     private final SequencedMap<ChunkId, RepairUnderWay> underWay = BoundedMaps.fifo(UNDER_WAY_MAX);
     private final SequencedMap<ShardId, Long> lastOutcomesMs = BoundedMaps.fifo(UNDER_WAY_MAX);
 
-    /** A command; another attempt takes the place of the one before. */
+    /**
+ * Applies a command, replacing any earlier attempt for the chunk.
+ */
     public void apply(RepairScheduled command) {
         ChunkId chunk = command.shard().chunk();
         underWay.remove(chunk);
@@ -47,7 +48,9 @@ public final class RepairsFold {
                         command.leaseEndMs()));
     }
 
-    /** An outcome. */
+    /**
+ * Applies an outcome.
+ */
     public void apply(RepairEvent event) {
         switch (event) {
             case ShardRelocated relocated -> {
@@ -62,18 +65,24 @@ public final class RepairsFold {
         }
     }
 
-    /** Those whose lease holds, the oldest first. */
+    /**
+ * Returns the repairs whose lease has not expired, oldest first.
+ */
     public List<RepairUnderWay> underWay(long nowMs) {
         underWay.values().removeIf(repair -> repair.leaseEndMs() <= nowMs);
         return List.copyOf(underWay.values());
     }
 
-    /** Shards that came back in the last minute. */
+    /**
+ * Returns the number of shards rebuilt in the last minute.
+ */
     public long rebuiltInMinute(long nowMs) {
         return rebuilt.sum(nowMs);
     }
 
-    /** Attempts that failed in the last minute. */
+    /**
+ * Returns the number of attempts that failed in the last minute.
+ */
     public long failedInMinute(long nowMs) {
         return failed.sum(nowMs);
     }

@@ -1,8 +1,7 @@
 package io.cyxcloud.infra.status.core;
 
 /**
- * What clients have stored.
- *
- * @param sizeBytes of current versions, as clients see them
+ * The totals of client data in the cluster.
+ * @param sizeBytes the logical size of the current object versions
  */
 public record Stored(long bucketCount, long objectCount, long sizeBytes) {}

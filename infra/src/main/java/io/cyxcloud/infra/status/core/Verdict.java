@@ -9,23 +9,30 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the cluster is well, and what is the matter.
- *
- * @param reasons for people, the worst first; none when it is well
+ * The overall health of the cluster and the reasons for it.
+ * @param reasons human-readable reasons, most severe first; empty when healthy
  */
 public record Verdict(State state, List<String> reasons) {
-    /** A fuller node is a matter for an operator: the others fill up, too. */
+    /**
+ * A node that is fuller than this needs attention, because the other nodes are filling up too.
+ */
     static final double FILL_MAX = 0.9;
 
-    /** In the order of badness. */
+    /**
+ * Health states in order of increasing severity.
+ */
     public enum State {
-        /** All data is there with all of its redundancy. */
+        /**
+ * All data has full redundancy.
+ */
         HEALTHY(0),
         /**
-         * All data is there and can be written, with less redundancy or less room than it should.
-         */
+ * Reads and writes work, but redundancy or free capacity is reduced.
+ */
         DEGRADED(1),
-        /** Some data cannot be read, or nothing can be written, or it is not known. */
+        /**
+ * Some data is unreadable, writes are impossible, or the state is unknown.
+ */
         UNAVAILABLE(2);
 
         private final int exitStatus;
@@ -34,7 +41,9 @@ public record Verdict(State state, List<String> reasons) {
             this.exitStatus = exitStatus;
         }
 
-        /** Of {@code cyxcloud status}. */
+        /**
+ * Returns the exit status of {@code cyxcloud status}.
+ */
         public int exitStatus() {
             return exitStatus;
         }
@@ -48,24 +57,23 @@ public record Verdict(State state, List<String> reasons) {
     }
 
     /**
-     * Judges.
-     *
-     * @param redundancy null when metadata did not tell
-     */
+ * Evaluates the cluster's health.
+ * @param redundancy null if the metadata service did not respond
+ */
     public static Verdict of(
             ClusterMap map, List<NodeStatus> nodes, @Nullable Redundancy redundancy) {
         List<String> grave = new ArrayList<>();
         List<String> bad = new ArrayList<>();
         if (redundancy == null) {
-            grave.add("metadata does not tell how many chunks are whole");
+            grave.add("chunk health is unknown: the metadata service did not respond");
         } else {
             add(grave, redundancy.lostCount(), "chunk cannot be read", "chunks cannot be read");
             add(
                     bad,
                     redundancy.criticalCount(),
-                    "chunk does not survive another loss",
-                    "chunks do not survive another loss");
-            add(bad, redundancy.degradedCount(), "chunk misses shards", "chunks miss shards");
+                    "chunk may not survive another loss",
+                    "chunks may not survive another loss");
+            add(bad, redundancy.degradedCount(), "chunk is missing shards", "chunks are missing shards");
         }
         if (nodes.isEmpty()) {
             grave.add("there are no nodes");
@@ -81,13 +89,13 @@ public record Verdict(State state, List<String> reasons) {
         add(
                 bad,
                 unsound,
-                "node has a disk that is not sound",
-                "nodes have disks that are not sound");
+                "node has an unhealthy disk",
+                "nodes have unhealthy disks");
         add(
                 bad,
-                count(nodes, NodeHealth.DEGRADED) - unsound - map.fullCount(), // full: an alert
-                "node is slow, or not reached by others",
-                "nodes are slow, or not reached by others");
+                count(nodes, NodeHealth.DEGRADED) - unsound - map.fullCount(), // Full nodes have their own alert.
+                "node is slow or unreachable",
+                "nodes are slow or unreachable");
         add(
                 bad,
                 nodes.stream().filter(node -> node.fill() > FILL_MAX).count(),
@@ -115,12 +123,16 @@ public record Verdict(State state, List<String> reasons) {
                 : new Verdict(unavailable ? State.UNAVAILABLE : State.DEGRADED, all);
     }
 
-    /** When nothing can be asked at all. */
+    /**
+ * Returns the verdict for a cluster that cannot be queried at all.
+ */
     public static Verdict unreachable(String why) {
         return new Verdict(State.UNAVAILABLE, List.of(why));
     }
 
-    /** A cluster that is too small for the usual class is judged by the smallest one there is. */
+    /**
+ * Checks the write quorum. A cluster that is too small for STANDARD is checked against the smallest class.
+ */
     private static void canBeWritten(ClusterMap map, int members, List<String> grave) {
         StorageClass usual =
                 members >= StorageClass.STANDARD.scheme().totalShards()
@@ -129,8 +141,7 @@ public record Verdict(State state, List<String> reasons) {
         int needed = usual.scheme().writeQuorum();
         if (members > 0 && map.healthyCount() < needed) {
             grave.add(
-                    "%d nodes take shards: a write of class %s needs %d"
-                            .formatted(map.healthyCount(), usual.name(), needed));
+                    "%d nodes accept shards: a write of class %s needs %d".formatted(map.healthyCount(), usual.name(), needed));
         }
     }
 

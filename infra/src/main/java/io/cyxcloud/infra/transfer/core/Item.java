@@ -1,13 +1,14 @@
 package io.cyxcloud.infra.transfer.core;
 
 /**
- * A file or an object.
- *
- * @param name below the place that was listed, with slashes
- * @param modifiedMs Unix ms
+ * A file or an object in a listing.
+ * @param name the slash-separated path relative to the listed location
+ * @param modifiedMs the modification time, in Unix ms
  */
 public record Item(String name, long sizeBytes, long modifiedMs) {
-    /** Whether a copy of this is still one: as long, and not older. */
+    /**
+ * Returns whether a copy is up to date, meaning that it has the same size and is not older.
+ */
     boolean isCopiedBy(Item copy) {
         return copy.sizeBytes == sizeBytes && copy.modifiedMs >= modifiedMs;
     }

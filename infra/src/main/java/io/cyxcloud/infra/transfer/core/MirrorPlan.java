@@ -5,11 +5,10 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * What makes a place the copy of another.
- *
- * @param copies what is missing there, has another size or is older
- * @param surplus what is only there
- * @param sameCount what stays as it is
+ * The changes that make a target a mirror of a source.
+ * @param copies items that are missing, older or of a different size at the target
+ * @param surplus items that exist only at the target
+ * @param sameCount the number of up-to-date items
  */
 public record MirrorPlan(List<Item> copies, List<Item> surplus, int sameCount) {
     public MirrorPlan {
@@ -17,7 +16,9 @@ public record MirrorPlan(List<Item> copies, List<Item> surplus, int sameCount) {
         surplus = List.copyOf(surplus);
     }
 
-    /** Compares two places, each by name. */
+    /**
+ * Compares two listings keyed by name.
+ */
     public static MirrorPlan of(SortedMap<String, Item> source, SortedMap<String, Item> target) {
         List<Item> copies = new ArrayList<>();
         source.forEach((name, item) -> {

@@ -3,12 +3,16 @@ package io.cyxcloud.infra.usage.core;
 import io.cyxcloud.events.usage.AccountUsage;
 import java.util.List;
 
-/** How far a statement that is made again is the same. */
+/**
+ * How closely a recomputed statement matches the recorded one.
+ */
 public enum Agreement {
     FULL("the same"),
-    /** Requests and heartbeats leave the log after some days. */
-    OF_BYTE_HOURS("the same byte-hours; requests of that day are not in the log any more"),
-    NONE("DIFFERENT: the log is not what it was, or another version made the statement");
+    /**
+ * Access records and heartbeats expire from the log after a few days.
+ */
+    OF_BYTE_HOURS("the same byte-hours; that day's requests have expired from the log"),
+    NONE("DIFFERENT: the log has changed, or another software version produced the statement");
 
     private final String text;
 
@@ -16,7 +20,9 @@ public enum Agreement {
         this.text = text;
     }
 
-    /** For people. */
+    /**
+ * Returns a human-readable description.
+ */
     public String text() {
         return text;
     }

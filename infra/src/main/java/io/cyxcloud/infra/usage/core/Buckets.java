@@ -10,14 +10,18 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Whose buckets there were, and when. For one thread. */
+/**
+ * Tracks the owner and lifetime of every bucket. Not thread-safe.
+ */
 public final class Buckets {
     private record Known(String owner, Presence presence) {}
 
     private final Map<BucketId, Known> byId = new HashMap<>();
     private final Map<String, NavigableMap<Long, BucketId>> byName = new HashMap<>();
 
-    /** Folds; in the log's order. */
+    /**
+ * Applies the next event in log order.
+ */
     public void apply(BucketEvent event, long atMs) {
         switch (event) {
             case BucketCreated created -> {
@@ -26,11 +30,13 @@ public final class Buckets {
                         .put(atMs, created.bucket());
             }
             case BucketDeleted deleted -> presence(deleted.bucket()).set(atMs, false);
-            default -> {} // no other one changes what a bucket costs whom
+            default -> {} // Other events do not affect billing.
         }
     }
 
-    /** The last one that was made with this name by then, whether it is still there or not. */
+    /**
+ * Returns the last bucket created with this name by the given time, even if it has been deleted.
+ */
     Optional<BucketId> find(String name, long atMs) {
         return Optional.ofNullable(byName.get(name))
                 .map(made -> made.floorEntry(atMs))
@@ -41,7 +47,9 @@ public final class Buckets {
         return Optional.ofNullable(byId.get(bucket)).map(Known::owner);
     }
 
-    /** Of one that nobody knows: always. */
+    /**
+ * Returns a bucket's lifetime. An unknown bucket counts as always present.
+ */
     Presence presence(BucketId bucket) {
         Known known = byId.get(bucket);
         return known == null ? new Presence() : known.presence();

@@ -16,8 +16,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Folds usage events into the statements that hold. A closing that was cut off has none, and of two
- * of a day the first one holds. For one thread.
+ * Folds usage events into the final daily statements. An interrupted close yields no statement, and the first completed close of a day wins. Not thread-safe.
  */
 public final class ClosedDays {
     private record Closing(CommandId command, Day day) {}
@@ -27,12 +26,16 @@ public final class ClosedDays {
     private final NavigableMap<Day, DayClosed> closed = new TreeMap<>();
     private final NavigableMap<Day, Statement> statements = new TreeMap<>();
 
-    /** Keeps the lines of wanted days alone. */
+    /**
+ * Creates a fold that keeps the lines of wanted days only.
+ */
     public ClosedDays(Predicate<Day> wanted) {
         this.wanted = wanted;
     }
 
-    /** Folds; in the log's order. */
+    /**
+ * Applies the next event in log order.
+ */
     public void apply(UsageEvent event) {
         Closing closing = new Closing(event.commandId(), event.day());
         switch (event) {
@@ -60,7 +63,9 @@ public final class ClosedDays {
         }
     }
 
-    /** The last day that is closed. */
+    /**
+ * Returns the last closed day.
+ */
     public Optional<Day> last() {
         return closed.isEmpty() ? Optional.empty() : Optional.of(closed.lastKey());
     }
@@ -69,7 +74,9 @@ public final class ClosedDays {
         return Optional.ofNullable(closed.get(day));
     }
 
-    /** Of wanted days, in order. */
+    /**
+ * Returns the statements of the wanted days, in order.
+ */
     public List<Statement> statements() {
         return List.copyOf(statements.values());
     }

@@ -3,9 +3,8 @@ package io.cyxcloud.infra.usage.core;
 import io.cyxcloud.events.usage.Day;
 
 /**
- * Days in a row.
- *
- * @param endMs Unix ms at which the last one ends, which may be before its midnight
+ * A range of consecutive days.
+ * @param endMs the end of the range in Unix ms, which may be before the last day's midnight
  */
 public record Days(Day first, long endMs) {
     public Days {
@@ -14,7 +13,9 @@ public record Days(Day first, long endMs) {
         }
     }
 
-    /** Whole ones. */
+    /**
+ * Returns the full days from {@code first} to {@code last}, inclusive.
+ */
     public static Days of(Day first, Day last) {
         return new Days(first, last.plus(1).beginMs());
     }
@@ -23,7 +24,9 @@ public record Days(Day first, long endMs) {
         return Math.toIntExact(Math.ceilDiv(endMs - first.beginMs(), Day.LENGTH_MS));
     }
 
-    /** Which day a moment is in, from 0; negative before the first one. */
+    /**
+ * Returns the 0-based index of the day that contains a timestamp, or -1 before the first day.
+ */
     int index(long atMs) {
         long index = Math.floorDiv(atMs - first.beginMs(), Day.LENGTH_MS);
         return Math.clamp(index, -1, Integer.MAX_VALUE);

@@ -13,22 +13,29 @@ import io.cyxcloud.events.value.UploadId;
 import java.nio.ByteBuffer;
 
 /**
- * What buckets hold: every version of every object, and the parts of uploads that are not over. For
- * one thread.
+ * Tracks the bytes stored in each bucket: all object versions and the parts of unfinished uploads. Not thread-safe.
  */
 final class HeldObjects {
     private static final int KEY_BYTES = 25;
 
-    /** Of a version, by object and sequence: its size. */
+    /**
+ * Maps an object and sequence to the version's size.
+ */
     private static final byte VERSION = 1;
 
-    /** Of an object: the sequence of its null version. */
+    /**
+ * Maps an object to the sequence of its null version.
+ */
     private static final byte NULL_SEQUENCE = 2;
 
-    /** Of a part, by upload and number: its size. */
+    /**
+ * Maps an upload and part number to the part's size.
+ */
     private static final byte PART = 3;
 
-    /** Of an upload: the highest number of a part. */
+    /**
+ * Maps an upload to its highest part number.
+ */
     private static final byte PART_NUMBER_MAX = 4;
 
     private final Sizes sizes;
@@ -67,11 +74,13 @@ final class HeldObjects {
             }
             case UploadCompleted completed -> end(completed.bucket(), completed.upload(), atMs);
             case UploadAborted aborted -> end(aborted.bucket(), aborted.upload(), atMs);
-            default -> {} // no other one changes how many bytes there are
+            default -> {} // Other events do not change the stored bytes.
         }
     }
 
-    /** An object has one null version at most; in a bucket that was never versioned it is 0. */
+    /**
+ * Replaces an object's single null version. Its sequence is 0 in a bucket that was never versioned.
+ */
     private void replaceNull(BucketId bucket, byte[] object, long sequence, long atMs) {
         byte[] known = row(NULL_SEQUENCE, object, 0);
         hold(bucket, row(VERSION, object, sizes.get(known)), 0, atMs);

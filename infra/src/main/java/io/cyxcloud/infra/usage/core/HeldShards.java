@@ -12,11 +12,12 @@ import io.cyxcloud.events.value.ShardId;
 import java.nio.ByteBuffer;
 
 /**
- * What nodes hold: each shard from its acknowledgement until it is lost, deleted or retired. For
- * one thread.
+ * Tracks the bytes stored on each node. A shard counts from its acknowledgement until it is lost, deleted or retired. Not thread-safe.
  */
 final class HeldShards {
-    /** Apart from the rows of {@link HeldObjects}. */
+    /**
+ * A key prefix distinct from those of {@link HeldObjects}.
+ */
     private static final byte TABLE = 16;
 
     private final Sizes sizes;

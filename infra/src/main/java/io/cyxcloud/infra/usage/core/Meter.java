@@ -9,16 +9,13 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Adds up, for each of some days, what is held over time and what is answered. Sums do not depend
- * on the order of what is added: a byte that comes counts for the rest of its day and for each
- * later one, and a byte that goes counts as much less. For one thread.
+ * Accumulates storage over time and requests, per account and day. The sums are independent of input order: added bytes count for the rest of their day and all later days, and removed bytes count negatively in the same way. Not thread-safe.
  */
 final class Meter<A> {
     /**
-     * What a day came to.
-     *
-     * @param byteMs bytes held times ms, exact
-     */
+ * One day's totals.
+ * @param byteMs the exact product of stored bytes and milliseconds
+ */
     record Reading(BigInteger byteMs, long requestCount, long bytes) {
         static final Reading ZERO = new Reading(BigInteger.ZERO, 0, 0);
 
@@ -30,7 +27,9 @@ final class Meter<A> {
         }
     }
 
-    /** By day, but for what was held before the first one. */
+    /**
+ * One account's counters. The arrays are indexed by day.
+ */
     private static final class Account {
         private long heldBefore;
         private final long[] gained;
@@ -52,16 +51,17 @@ final class Meter<A> {
     private final Map<A, Account> accounts = new HashMap<>();
 
     /**
-     * Begins at zero.
-     *
-     * @param presences when what an account holds counts
-     */
+ * Creates an empty meter.
+ * @param presences returns the periods during which an account's stored bytes count
+ */
     Meter(Days days, Function<A, Presence> presences) {
         this.days = days;
         this.presences = presences;
     }
 
-    /** So many bytes more from then on, or less. */
+    /**
+ * Changes an account's stored bytes from the given time on. The change may be negative.
+ */
     void hold(A who, long atMs, long bytes) {
         int day = days.index(atMs);
         if (bytes == 0 || day >= days.count()) {

@@ -7,12 +7,16 @@ import io.cyxcloud.placement.core.membership.NodeFold;
 import java.util.HashMap;
 import java.util.Map;
 
-/** When the shards of each node counted. For one thread. */
+/**
+ * Tracks the periods during which each node's shards counted. Not thread-safe.
+ */
 public final class NodeTimes {
     private final Map<NodeId, Presence> byNode = new HashMap<>();
     private ClusterMap map = ClusterMap.EMPTY;
 
-    /** Folds; in the log's order. */
+    /**
+ * Applies the next event in log order.
+ */
     public void apply(NodeEvent event, long atMs) {
         map = NodeFold.apply(map, event);
         map.node(event.node())

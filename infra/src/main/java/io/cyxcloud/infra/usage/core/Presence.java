@@ -4,16 +4,22 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** When a bucket or a node was there; before anything is known of it, it was. For one thread. */
+/**
+ * The periods during which a bucket or node was present. It counts as present before the first change. Not thread-safe.
+ */
 final class Presence {
     private final NavigableMap<Long, Boolean> changes = new TreeMap<>();
 
-    /** From then on, until something else is said. */
+    /**
+ * Sets the state from the given time until the next change.
+ */
     void set(long atMs, boolean there) {
         changes.put(atMs, there);
     }
 
-    /** How long it was there in a span of time. */
+    /**
+ * Returns the time present within an interval.
+ */
     long presentMs(long fromMs, long toMs) {
         long present = 0;
         long sinceMs = fromMs;

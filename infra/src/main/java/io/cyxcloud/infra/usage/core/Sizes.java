@@ -1,12 +1,16 @@
 package io.cyxcloud.infra.usage.core;
 
-/** Numbers by a key of bytes: what the fold has to know of all that is stored. 0 is nothing. */
+/**
+ * Maps byte keys to sizes, for all data that the usage fold tracks. A value of 0 means absent.
+ */
 public interface Sizes {
     long get(byte[] key);
 
     void put(byte[] key, long size);
 
-    /** Puts a number, and returns how much more it is than the one before. */
+    /**
+ * Stores a size and returns the difference from the previous one.
+ */
     default long replace(byte[] key, long size) {
         long before = get(key);
         if (size != before) {

@@ -5,9 +5,8 @@ import io.cyxcloud.events.usage.Day;
 import java.util.List;
 
 /**
- * What a day came to.
- *
- * @param lines an account each, tenants first, in order; none of nothing but zeros
+ * One day's usage.
+ * @param lines one line per account with non-zero usage, tenants first, sorted by name
  */
 public record Statement(Day day, List<AccountUsage> lines) {
     public Statement {

@@ -17,13 +17,14 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Folds the log into statements of some days. Records of a partition come in their order,
- * partitions and topics in any; what was before the first day has to come, too. For one thread.
+ * Folds the log into daily statements. Each partition's records must arrive in order, but partitions and topics may interleave freely. Records from before the first day must be included. Not thread-safe.
  */
 public final class UsageFold {
     private static final BigInteger HOUR_MS = BigInteger.valueOf(3_600_000);
 
-    /** Of HTTP: what is refused or fails is nobody's usage. */
+    /**
+ * Requests with this HTTP status or higher are not billed.
+ */
     private static final int REFUSED = 400;
 
     private final Days days;
@@ -34,12 +35,11 @@ public final class UsageFold {
     private final HeldShards shards;
 
     /**
-     * Begins.
-     *
-     * @param buckets all that there are
-     * @param nodes the same of nodes
-     * @param sizes empty
-     */
+ * Creates a fold.
+ * @param buckets the complete bucket history
+ * @param nodes the complete node history
+ * @param sizes an empty store
+ */
     public UsageFold(Days days, Buckets buckets, NodeTimes nodes, Sizes sizes) {
         this.days = days;
         this.buckets = buckets;
@@ -50,10 +50,9 @@ public final class UsageFold {
     }
 
     /**
-     * Folds.
-     *
-     * @param atMs when the log took it, Unix ms
-     */
+ * Applies an event.
+ * @param atMs the log timestamp, in Unix ms
+ */
     public void apply(Object event, long atMs) {
         switch (event) {
             case ObjectEvent of -> objects.apply(of, atMs);
@@ -65,11 +64,13 @@ public final class UsageFold {
             case Heartbeat beat ->
                     ofNodes.answer(
                             beat.node(), atMs, beat.gatewayReadCount(), beat.gatewayReadBytes());
-            default -> throw new IllegalArgumentException("no usage follows from " + event);
+            default -> throw new IllegalArgumentException("not a usage event: " + event);
         }
     }
 
-    /** One a day. */
+    /**
+ * Returns one statement per day.
+ */
     public List<Statement> statements() {
         return IntStream.range(0, days.count()).mapToObj(this::statement).toList();
     }

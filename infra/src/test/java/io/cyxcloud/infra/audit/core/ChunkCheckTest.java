@@ -25,7 +25,9 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Given a chunk as metadata has it and a cluster map, when it is checked, then findings. */
+/**
+ * Tests the findings for a chunk location and a cluster map.
+ */
 class ChunkCheckTest {
     private static final ChunkId CHUNK = new ChunkId(new StreamId(new UUID(1, 2)), 0);
     private static final StreamUse USE =
@@ -42,7 +44,9 @@ class ChunkCheckTest {
                             10,
                             new WrappedKey("k", Bytes.EMPTY, Bytes.copyOf(new byte[8]))));
 
-    /** Nodes a0..a3, b0.., one letter a datacenter. */
+    /**
+ * Builds nodes a0, a1, ..., b0, ..., where the letter is the datacenter.
+ */
     private static ClusterMap map(int datacenters, int nodesEach) {
         List<NodeInfo> nodes = new ArrayList<>();
         for (int d = 0; d < datacenters; d++) {
@@ -61,7 +65,9 @@ class ChunkCheckTest {
         return new ClusterMap(1, nodes);
     }
 
-    /** A COMPACT chunk; the nodes of its shards in order of index, "-" for one that is missing. */
+    /**
+ * Builds a COMPACT chunk from its shards' nodes in index order. "-" marks a missing shard.
+ */
     private static ChunkLocation chunk(String... nodes) {
         List<ShardLocation> shards = new ArrayList<>();
         List<Integer> missing = new ArrayList<>();

@@ -11,7 +11,9 @@ import io.cyxcloud.events.value.NodeLocation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Given a node that counted as failed, and what it counts as in the end. */
+/**
+ * Tests the findings for a node that was skipped as failed, by its state at the end of the audit.
+ */
 class PassedOverTest {
     private static final NodeId NODE = new NodeId("n");
 
@@ -34,7 +36,7 @@ class PassedOverTest {
     @Test
     void aFailedNodesInventoryIsNotKnown() {
         assertThat(found(NodeHealth.FAILED, true)).containsExactly(NODE);
-        assertThat(found(NodeHealth.FAILED, false)).as("objects go without it").isEmpty();
+        assertThat(found(NodeHealth.FAILED, false)).as("objects do not depend on it").isEmpty();
     }
 
     @Test

@@ -35,11 +35,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The real server over sockets; behind it, answers made up. */
+/**
+ * Tests the real server over sockets, with a fake API behind it.
+ */
 class ConsoleServerTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 
-    /** Answers what it was asked. */
+    /**
+ * Echoes each request.
+ */
     private static final class Echo implements ConsoleApi {
         private final List<EventStreams.Listener> listeners = new CopyOnWriteArrayList<>();
 

@@ -22,7 +22,9 @@ class FailureModelTest {
                         (3 * loss + repair) / (2 * loss * loss), Percentage.withPercentage(1e-9));
     }
 
-    /** n shards of which m may be lost, never repaired: 1/n + 1/(n-1) + ... of the mean life. */
+    /**
+ * Without repair, the expected time is (1/n + 1/(n-1) + ...) times a shard's mean lifetime.
+ */
     @Test
     void withoutRepairsAsInTheClosedForm() {
         double never = 1e30;
@@ -67,7 +69,9 @@ class FailureModelTest {
         assertThat(FailureModel.nines(1e17)).isCloseTo(17, within(1e-6));
     }
 
-    /** Lives drawn from whole to lost, one loss and one repair after the other, without a bias. */
+    /**
+ * Simulates entire chunk lifetimes without importance sampling.
+ */
     private static double plain(FailureModel model, int lives, long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         double ms = 0;
@@ -94,7 +98,9 @@ class FailureModelTest {
         return new FailureModel(total, parity, loss, samples);
     }
 
-    /** Times that are exponential: their quantiles. */
+    /**
+ * Builds a model whose repair samples are quantiles of exponential distributions.
+ */
     private static FailureModel exponential(int total, int parity, double loss, double... meansMs) {
         List<List<Double>> samples = new ArrayList<>();
         for (double mean : meansMs) {

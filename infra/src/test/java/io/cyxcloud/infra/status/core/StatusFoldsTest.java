@@ -30,7 +30,9 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Given words of the log, then what an operator is shown. */
+/**
+ * Tests the status that operators see for a given sequence of log events.
+ */
 class StatusFoldsTest {
     private static final long T = 1_800_000_000_000L;
     private static final long LEASE_MS = 300_000;
@@ -56,7 +58,7 @@ class StatusFoldsTest {
         fold.apply(map(2, 3, NodeHealth.HEALTHY));
         fold.apply(heartbeat(1, 10), T);
         fold.apply(heartbeat(1, 25), T + 1_000);
-        fold.apply(heartbeat(7, 99), T); // is no member yet
+        fold.apply(heartbeat(7, 99), T); // This node is not a member yet.
         assertThat(fold.nodes()).extracting(NodeStatus::usedBytes).containsExactly(0L, 25L, 0L);
         assertThat(fold.nodes().get(1).heardMs()).isEqualTo(T + 1_000);
         assertThat(fold.nodes().get(1).fill()).isEqualTo(0.25);
@@ -113,7 +115,9 @@ class StatusFoldsTest {
         assertThat(fold.underWay(T + LEASE_MS)).isEmpty();
     }
 
-    /** Against a model: chunk by chunk, the shards of the last command without an outcome. */
+    /**
+ * The model keeps, for each chunk, the shards of the last command that have no outcome.
+ */
     @Test
     void repairsUnderWayAreThoseOfTheModel() {
         Random random = new Random(seed);
@@ -202,14 +206,14 @@ class StatusFoldsTest {
     @Test
     void fewerShardsOrNodesAreDegradedAndLostChunksUnavailable() {
         assertThat(verdict(NodeHealth.HEALTHY, 14, count("STANDARD", 14, 12, 2, 3)))
-                .isEqualTo(new Verdict(State.DEGRADED, List.of("3 chunks miss shards")));
+                .isEqualTo(new Verdict(State.DEGRADED, List.of("3 chunks are missing shards")));
         assertThat(verdict(NodeHealth.FAILED, 14, count("STANDARD", 14, 14, 4, 3)))
                 .isEqualTo(new Verdict(State.DEGRADED, List.of("1 node has failed")));
         assertThat(verdict(NodeHealth.DEGRADED, 14, count("STANDARD", 14, 14, 4, 3)))
                 .isEqualTo(
                         new Verdict(
                                 State.DEGRADED,
-                                List.of("1 node is slow, or not reached by others")));
+                                List.of("1 node is slow or unreachable")));
         assertThat(verdict(NodeHealth.HEALTHY, 14, count("STANDARD", 14, 9, -1, 1)))
                 .isEqualTo(new Verdict(State.UNAVAILABLE, List.of("1 chunk cannot be read")));
     }
@@ -220,7 +224,7 @@ class StatusFoldsTest {
         fold.apply(new ClusterMap(1, nodes(14, 10)));
         assertThat(Verdict.of(fold.map(), fold.nodes(), Redundancy.of(List.of(), 0)).reasons())
                 .first()
-                .isEqualTo("10 nodes take shards: a write of class STANDARD needs 11");
+                .isEqualTo("10 nodes accept shards: a write of class STANDARD needs 11");
         assertThat(Verdict.of(fold.map(), fold.nodes(), null).state()).isEqualTo(State.UNAVAILABLE);
         assertThat(State.UNAVAILABLE.exitStatus()).isEqualTo(2);
     }

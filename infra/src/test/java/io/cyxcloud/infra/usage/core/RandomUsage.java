@@ -50,8 +50,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * A log of some days, and what they come to: every byte is followed through time, step by step, as
- * no fold of the log could afford to.
+ * Generates a random multi-day log and computes the expected usage by brute force, following every byte through time.
  */
 final class RandomUsage {
     static final Day FIRST = new Day("2026-02-27");
@@ -63,7 +62,9 @@ final class RandomUsage {
 
     record At(long atMs, Object event) {}
 
-    /** An account's day. */
+    /**
+ * One account on one day.
+ */
     private record Cell(Day day, AccountKind kind, String account) {}
 
     private static final class Sum {
@@ -76,7 +77,9 @@ final class RandomUsage {
     private final Map<BucketId, String> owners = new HashMap<>();
     private final Map<String, BucketId> buckets = new TreeMap<>();
 
-    /** What is there, by whatever names it. */
+    /**
+ * The stored sizes, keyed by version or part.
+ */
     private final Map<BucketId, Map<List<Object>, Long>> held = new HashMap<>();
 
     private final Map<List<Object>, Long> nullSequences = new HashMap<>();
@@ -104,7 +107,9 @@ final class RandomUsage {
         }
     }
 
-    /** Of whole days. */
+    /**
+ * Returns the expected statement of a full day.
+ */
     Statement statement(Day day) {
         TreeMap<String, AccountUsage> lines = new TreeMap<>();
         sums.forEach((cell, sum) -> {
@@ -119,7 +124,9 @@ final class RandomUsage {
         return new Statement(day, List.copyOf(lines.values()));
     }
 
-    /** A partition's records in their order, partitions in any. */
+    /**
+ * Interleaves the partitions randomly, keeping the order within each.
+ */
     List<At> interleaved(Random chance) {
         List<List<At>> left = new ArrayList<>();
         partitions.stream()
@@ -176,7 +183,7 @@ final class RandomUsage {
         String name = "b" + random.nextInt(3);
         BucketId there = buckets.remove(name);
         if (there != null) {
-            held.remove(there); // uploads that were never completed go with their bucket
+            held.remove(there); // Incomplete uploads are deleted with their bucket.
             add(new BucketDeleted(command(), name, there, new DeletionId(id()), nowMs));
             return;
         }
@@ -203,7 +210,7 @@ final class RandomUsage {
         long bytes = random.nextInt(5_000);
         BucketId bucket = buckets.get(name);
         if (bucket == null) {
-            return; // who had it last is answered for, too; the fold's own test says so
+            return; // The last owner is billed in this case, which UsageFoldTest covers.
         }
         if (status == 200) {
             Sum sum = sum(AccountKind.TENANT, owner(bucket));

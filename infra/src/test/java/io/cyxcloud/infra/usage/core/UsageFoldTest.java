@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
 class UsageFoldTest {
     private static final int LOGS = 20;
 
-    /** In a map. */
     private static final class FewSizes implements Sizes {
         private final Map<Bytes, Long> sizes = new HashMap<>();
 
@@ -79,7 +78,9 @@ class UsageFoldTest {
         return fold.statements();
     }
 
-    /** The request that deletes a bucket is written down when the bucket is gone. */
+    /**
+ * A DeleteBucket request is logged after its bucket is gone.
+ */
     @Test
     void aRequestCountsForWhoHadTheNameLast() {
         Buckets buckets = new Buckets();
@@ -102,7 +103,9 @@ class UsageFoldTest {
                         new AccountUsage(AccountKind.TENANT, "o1", 0, 1, 10));
     }
 
-    /** At some sizes a hash table grows when it is only asked for what it has. */
+    /**
+ * At certain sizes, a hash table resizes even when it is only accessed with existing keys.
+ */
     @Test
     void eachBucketCountsOnceHoweverManyThereAre() {
         CommandId command = new CommandId(new UUID(0, 0));

@@ -5,27 +5,32 @@ import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * CRC-64/NVME: polynomial 0xAD93D23594C93659, reflected, all ones in and out. A message's first
- * bytes go through tables, and if it is only short that is all; a longer one is {@linkplain CrcFold
- * folded} onto its last two KiB, which go through the tables when the value is asked for. One
- * thread at a time.
+ * Computes CRC-64/NVME (polynomial 0xAD93D23594C93659, reflected, initial value and final XOR all ones). Short messages use lookup tables only. Longer messages are {@linkplain CrcFold folded} onto their last two KiB, which pass through the tables when the value is requested. Not thread-safe.
  */
 public final class Crc64Nvme {
-    /** Making the window and reducing it at the end take as long as some 5 KiB by tables. */
+    /**
+ * Creating the window and reducing it at the end cost as much as about 5 KiB of table lookups.
+ */
     private static final int TABLE_BYTES_MAX = 8 << 10;
 
-    /** Bytes folded before the window is moved to the front again. */
+    /**
+ * The bytes folded before the window moves back to the start of the array.
+ */
     private static final int FOLDED_BYTES = 16 << 10;
 
     private long register = -1L;
     private int tabled;
 
-    /** Folded bytes up to {@link #at}; null while the register says it all. */
+    /**
+ * The folded bytes up to {@link #at}, or null while only the register is in use.
+ */
     private byte @Nullable [] folded;
 
     private int at;
 
-    /** Takes the bytes between position and limit; the position is left alone. */
+    /**
+ * Adds the buffer's remaining bytes without changing its position.
+ */
     public void update(ByteBuffer data) {
         int count = data.remaining();
         if (folded != null || count > TABLE_BYTES_MAX - tabled) {
@@ -57,7 +62,9 @@ public final class Crc64Nvme {
         }
     }
 
-    /** A window that stands for the register: bytes that lead to it, the last eight of them. */
+    /**
+ * Creates a window equivalent to the register. Its last eight bytes produce the register's value.
+ */
     private byte[] window() {
         byte[] bytes = new byte[CrcFold.WINDOW_BYTES + FOLDED_BYTES];
         at = CrcFold.WINDOW_BYTES;
@@ -68,7 +75,9 @@ public final class Crc64Nvme {
         return bytes;
     }
 
-    /** The checksum of what was taken so far. */
+    /**
+ * Returns the checksum of the bytes added so far.
+ */
     public long value() {
         byte[] bytes = folded;
         return ~(bytes == null

@@ -6,21 +6,13 @@ import java.nio.ByteOrder;
 import java.util.List;
 
 /**
- * Folds a message onto its last bytes by a sparse multiple of CRC-64/NVME's polynomial: it divides
- * a sum of eight powers x^(8e), and so a byte may be taken out and added (exclusive or) at seven
- * later places without changing the remainder. What stands at each place when all before it is
- * folded is
- *
+ * Folds a message onto its last bytes using a sparse multiple of the CRC-64/NVME polynomial. The polynomial divides a sum of eight powers x^(8e), so a byte can be removed and XORed into seven later positions without changing the remainder. After all preceding bytes are folded, position i holds
+ * 
  * <pre>S[i] = M[i] ^ S[i - D1] ^ ... ^ S[i - D7]</pre>
- *
- * and the last {@link #WINDOW_BYTES} of S determine the checksum. No tables and no carry-less
- * products: exclusive or of whole words, which the compiler turns into vectors by itself (written
- * with the Vector API it is no faster).
- *
- * <p>Folding by a multiple with few terms is from Chorba (Russell and others, 2024); a multiple in
- * bytes instead of bits needs no shifts. {@code CrcFoldSearch}, beside the tests, finds it. Among
- * short ones this has a large smallest distance: what was stored a vector or two before, at another
- * alignment, makes the processor wait until the store is done (half the speed at 92 bytes).
+ * 
+ * and the last {@link #WINDOW_BYTES} bytes of S determine the checksum. This needs no tables or carry-less multiplication, only XOR of words, which the compiler vectorizes. The Vector API is no faster.
+ * 
+ * <p>Folding by a multiple with few terms comes from Chorba (Russell et al., 2024). Using a multiple in bytes instead of bits avoids shifts. {@code CrcFoldSearch} in the test sources finds the multiple. Among the short multiples, this one has a large minimum distance. That matters because loading data stored one or two vectors earlier at another alignment stalls the CPU until the store completes (half the speed at 92 bytes).
  */
 final class CrcFold {
     static final int D1 = 280;
@@ -31,10 +23,14 @@ final class CrcFold {
     static final int D6 = 1645;
     static final int D7 = 1740;
 
-    /** How far on a byte is added when it is taken out; ascending. */
+    /**
+ * The distances at which a removed byte is XORed back in, in ascending order.
+ */
     static final List<Integer> DISTANCES = List.of(D1, D2, D3, D4, D5, D6, D7);
 
-    /** The farthest place that a byte is folded to. */
+    /**
+ * The largest fold distance.
+ */
     static final int WINDOW_BYTES = D7;
 
     private static final VarHandle LONGS =
@@ -43,10 +39,9 @@ final class CrcFold {
     private CrcFold() {}
 
     /**
-     * Adds to each of {@code count} bytes what the bytes before it fold to there.
-     *
-     * @param at at least {@link #WINDOW_BYTES}; the bytes before are folded already
-     */
+ * Folds the preceding bytes into each of {@code count} bytes.
+ * @param at the first index, at least {@link #WINDOW_BYTES}; earlier bytes must already be folded
+ */
     static void fold(byte[] bytes, int at, int count) {
         int end = at + count;
         int i = at;
@@ -76,10 +71,9 @@ final class CrcFold {
     }
 
     /**
-     * A message as long as the window with the same remainder as all that was folded.
-     *
-     * @param end where the folded bytes end: what they were folded to before that is taken back
-     */
+ * Returns a window-sized message with the same remainder as all folded bytes.
+ * @param end the end of the folded bytes; folds within the last window are undone
+ */
     static byte[] unfold(byte[] bytes, int end) {
         int from = end - WINDOW_BYTES;
         byte[] left = new byte[WINDOW_BYTES];

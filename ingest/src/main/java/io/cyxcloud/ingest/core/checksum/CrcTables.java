@@ -5,21 +5,24 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * CRC-64/NVME's register, moved on by slicing: eight tables of 2 KiB take eight bytes a step.
- *
+ * Updates the CRC-64/NVME register with slicing-by-8: eight 2 KiB tables process eight bytes per step.
  * @see <a href="https://reveng.sourceforge.io/crc-catalogue/17plus.htm">CRC catalogue</a>
  */
 final class CrcTables {
     /** Bit 63 is the coefficient of x^0, and x^64 is left out. */
     static final long POLYNOMIAL_REFLECTED = 0x9A6C9329AC4BC9B5L;
 
-    /** Entries of a table, one for each value of a byte. */
+    /**
+ * The number of entries per table, one for each byte value.
+ */
     private static final int SIZE = 256;
 
     private static final VarHandle WORDS =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-    /** Table s, from index 256 s: what a byte s bytes before the end of a step adds. */
+    /**
+ * Table s starts at index 256 s and holds the contribution of the byte s positions before the end of a step.
+ */
     private static final long[] TABLES = tables();
 
     private CrcTables() {}
@@ -40,7 +43,9 @@ final class CrcTables {
         return tables;
     }
 
-    /** The register after these bytes. */
+    /**
+ * Returns the register after processing the given bytes.
+ */
     static long update(long register, byte[] in, int from, int count) {
         long[] t = TABLES;
         int end = from + count;
@@ -64,11 +69,13 @@ final class CrcTables {
         return crc;
     }
 
-    /** The eight bytes, as a little-endian number, that take a register of 0 to this one. */
+    /**
+ * Returns the eight bytes, as a little-endian number, that turn a zero register into the given one.
+ */
     static long before(long register) {
         long word = register;
         for (int bit = 0; bit < Long.SIZE; bit++) {
-            // the polynomial has its top bit set, a shifted register has not
+            // the top bit is set in the polynomial but clear in a shifted register
             word = word < 0 ? ((word ^ POLYNOMIAL_REFLECTED) << 1) | 1 : word << 1;
         }
         return word;

@@ -6,9 +6,7 @@ import java.nio.ByteOrder;
 import java.util.stream.IntStream;
 
 /**
- * MD5's compression function, one message at a time (RFC 1321, section 3.4). What does not depend
- * on the step before is added first, because the chain from step to step bounds the speed. For the
- * same reason the constants stand in an array: the compiler moves literals to the end of a sum.
+ * The MD5 compression function for a single message (RFC 1321, section 3.4). The dependency chain between steps limits the speed, so terms that do not depend on the previous step are added first. The constants are in an array for the same reason: the compiler moves literals to the end of a sum.
  */
 final class Md5Compression {
     static final int BLOCK_BYTES = 64;
@@ -18,7 +16,9 @@ final class Md5Compression {
     private static final VarHandle WORDS =
             MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
-    /** What the steps add: the sines of 1 to 64, as fractions of 2^32. */
+    /**
+ * The per-step constants: the sines of 1 to 64 as fractions of 2^32.
+ */
     private static final int[] CONSTANTS = constants();
 
     private Md5Compression() {}
@@ -33,7 +33,9 @@ final class Md5Compression {
         return new int[] {0x67452301, 0xefcdab89, 0x98badcfe, 0x10325476};
     }
 
-    /** Takes whole blocks of a message into its state of four words. */
+    /**
+ * Compresses complete blocks of a message into its four-word state.
+ */
     static void compress(int[] state, byte[] in, int from, int blocks) {
         for (int block = 0; block < blocks; block++) {
             compress(state, in, from + block * BLOCK_BYTES);

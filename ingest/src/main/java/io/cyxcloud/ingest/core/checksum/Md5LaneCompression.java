@@ -16,12 +16,9 @@ import jdk.incubator.vector.IntVector;
 import jdk.incubator.vector.VectorSpecies;
 
 /**
- * MD5's compression function on as many messages as an integer vector has lanes: word w of every
- * message stands in one vector. For little-endian machines. Instances hold scratch and belong to
- * one thread at a time.
- *
- * <p>A round of sixteen steps is a loop of four times four, because sixty-four steps written out
- * are more than the compiler will inline, and a call would put every vector in an object.
+ * The MD5 compression function for one message per lane of an integer vector. Word w of every message is held in the same vector. Requires a little-endian machine. Instances hold scratch memory and are not thread-safe.
+ * 
+ * <p>Each round of sixteen steps is a loop of four times four. Sixty-four unrolled steps exceed the compiler's inlining limit, and a call would box every vector.
  */
 final class Md5LaneCompression {
     static final VectorSpecies<Integer> S = IntVector.SPECIES_PREFERRED;
@@ -30,13 +27,19 @@ final class Md5LaneCompression {
     private static final VectorSpecies<Byte> S_BYTES = S.withLanes(byte.class);
     private static final int BLOCK_WORDS = BLOCK_BYTES / Integer.BYTES;
 
-    /** Where each step's message word stands in the transposed message. */
+    /**
+ * The offset of each step's message word in the transposed message.
+ */
     private static final int[] WORD_AT = wordPlaces();
 
-    /** Each step's constant in every lane. */
+    /**
+ * Each step's constant, repeated in every lane.
+ */
     private static final int[] CONSTANTS = constants();
 
-    /** For each distance, what the upper row becomes: lanes of (upper, lower) counted through. */
+    /**
+ * For each distance, the shuffle that produces the upper row. Indexes refer to the concatenation (upper, lower).
+ */
     private static final IntVector[] UPPER = new IntVector[LANES];
 
     private static final IntVector[] LOWER = new IntVector[LANES];
@@ -77,12 +80,11 @@ final class Md5LaneCompression {
     }
 
     /**
-     * Takes the same number of whole blocks of up to {@link #LANES} messages into their states.
-     *
-     * @param states four words a message
-     * @param in each message's array
-     * @param from where each message's blocks begin
-     */
+ * Compresses the same number of complete blocks from up to {@link #LANES} messages into their states.
+ * @param states four words per message
+ * @param in each message's array
+ * @param from the offset of each message's first block
+ */
     void compress(int[][] states, byte[][] in, int[] from, int messages, int blocks) {
         for (int lane = 0; lane < LANES; lane++) {
             int[] one = states[Math.min(lane, messages - 1)];
@@ -101,7 +103,9 @@ final class Md5LaneCompression {
         }
     }
 
-    /** One block of every message, transposed; lanes that are not used read the last one's. */
+    /**
+ * Loads and transposes one block of every message. Unused lanes read the last message.
+ */
     private void read(byte[][] in, int[] from, int messages, int offset) {
         for (int word = 0; word < BLOCK_WORDS; word += LANES) {
             for (int lane = 0; lane < LANES; lane++) {
@@ -116,10 +120,8 @@ final class Md5LaneCompression {
     }
 
     /**
-     * Transposes the LANES x LANES matrix that starts at {@code at}: rows half the size apart swap
-     * halves, then rows a quarter apart swap quarters within each half, and so on; two such steps
-     * each time that rows are in registers.
-     */
+ * Transposes the LANES x LANES matrix that starts at {@code at}. Rows half the size apart swap halves, then rows a quarter apart swap quarters within each half, and so on. Two such steps run each time the rows are loaded into registers.
+ */
     private static void transpose(int[] matrix, int at) {
         int distance = LANES >> 1;
         for (; distance > 1; distance >>= 2) {

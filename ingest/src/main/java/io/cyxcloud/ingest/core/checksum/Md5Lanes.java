@@ -5,10 +5,12 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Takes blocks of many messages at once, one in each lane of the machine's vectors. Thread-safe.
+ * Hashes blocks of several messages at once, one message per SIMD lane. Thread-safe.
  */
 public final class Md5Lanes {
-    /** Fewer are as fast one by one: sixteen lanes take as long as three messages, eight as two. */
+    /**
+ * Fewer messages are hashed as fast one by one: sixteen lanes cost as much as three messages, and eight lanes as much as two.
+ */
     public static final int MESSAGES_MIN = 4;
 
     private static final boolean VECTORS =
@@ -16,19 +18,22 @@ public final class Md5Lanes {
                     && ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN;
 
     /**
-     * Messages that {@link #take} takes at once: 16 with AVX-512, 8 with AVX2, 1 without the Vector
-     * API.
-     */
+ * The most messages that {@link #take} accepts: 16 with AVX-512, 8 with AVX2, 1 without the Vector API.
+ */
     public static final int MESSAGES_MAX = VECTORS ? lanes() : 1;
 
-    /** Some whole blocks of 64 bytes of one message. */
+    /**
+ * A sequence of complete 64-byte blocks of one message.
+ */
     public static final class Run {
         private final Md5State state;
         private final byte[] in;
         private final int from;
         private final int blocks;
 
-        /** The blocks begin at index {@code from}; the array is not copied. */
+        /**
+ * Creates a run that starts at index {@code from}. The array is not copied.
+ */
         public Run(Md5State state, byte[] in, int from, int blocks) {
             this.state = state;
             this.in = in;
@@ -44,15 +49,13 @@ public final class Md5Lanes {
     }
 
     /**
-     * Takes runs of different messages into their states, together while at least {@link
-     * #MESSAGES_MIN} have blocks left.
-     *
-     * @param runs at most {@link #MESSAGES_MAX}
-     */
+ * Hashes runs of different messages into their states. Uses vectors while at least {@link #MESSAGES_MIN} runs have blocks remaining.
+ * @param runs at most {@link #MESSAGES_MAX} runs
+ */
     public static void take(List<Run> runs) {
         if (runs.size() > MESSAGES_MAX) {
             throw new IllegalArgumentException(
-                    runs.size() + " messages, but " + MESSAGES_MAX + " lanes");
+                    runs.size() + " messages exceed the " + MESSAGES_MAX + " lanes");
         }
         int done = 0;
         List<Run> left = runs;

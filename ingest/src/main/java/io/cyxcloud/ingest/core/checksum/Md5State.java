@@ -6,11 +6,12 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * MD5 of one message after some whole blocks of it. Unlike the JDK's it can go on in {@link
- * Md5Lanes} and come back. One thread at a time.
+ * The MD5 state of one message after a number of complete blocks. Unlike the JDK's state, it can be advanced both alone and by {@link Md5Lanes}. Not thread-safe.
  */
 public final class Md5State {
-    /** What {@link #take} takes whole ones of. */
+    /**
+ * The block size of {@link #take}.
+ */
     public static final int BYTES_AT_ONCE = BLOCK_BYTES;
 
     private static final int LENGTH_BYTES = Long.BYTES;
@@ -18,7 +19,9 @@ public final class Md5State {
     final int[] words = Md5Compression.initialState();
     private long blocks;
 
-    /** Takes whole blocks of 64 bytes. */
+    /**
+ * Hashes {@code count} complete 64-byte blocks.
+ */
     public void take(byte[] in, int from, int count) {
         Md5Compression.compress(words, in, from, count);
         taken(count);
@@ -29,10 +32,9 @@ public final class Md5State {
     }
 
     /**
-     * The message's MD5, 16 bytes; the state is of no use afterwards.
-     *
-     * @param in has the end of the message, any number of bytes
-     */
+ * Returns the 16-byte MD5 digest. The state must not be used afterwards.
+ * @param in holds the rest of the message, of any length
+ */
     public byte[] digest(byte[] in, int from, int count) {
         int whole = count / BLOCK_BYTES;
         take(in, from, whole);

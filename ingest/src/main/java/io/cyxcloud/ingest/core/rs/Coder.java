@@ -3,7 +3,9 @@ package io.cyxcloud.ingest.core.rs;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** A way to multiply by a matrix; the ways differ in speed only. Immutable. */
+/**
+ * An implementation of matrix multiplication for erasure coding. Implementations differ only in speed. Immutable.
+ */
 public final class Coder {
     private final String name;
     private final Function<Coefficients, Multiplication> preparation;
@@ -13,27 +15,32 @@ public final class Coder {
         this.preparation = preparation;
     }
 
-    /** Table look-ups, a byte at a time: runs anywhere. */
+    /**
+ * Returns the portable coder, which does one table lookup per byte.
+ */
     public static Coder scalar() {
         return new Coder("scalar", ScalarMultiplication::new);
     }
 
-    /** Shuffles of 16 bytes in vectors of 16 or 32: AVX2, NEON. Empty without the Vector API. */
+    /**
+ * Returns the coder that uses 16-byte shuffles in vectors of 16 or 32 bytes (AVX2, NEON), or empty without the Vector API.
+ */
     public static Optional<Coder> narrow() {
         return hasVectors() ? Optional.of(of("narrow", NarrowKernel::new)) : Optional.empty();
     }
 
     /**
-     * Shuffles of 64 bytes. Empty where the JVM has no vectors of that size. They need AVX512_VBMI,
-     * which the JVM does not tell; it emulates them, hundreds of times slower, where it is missing.
-     */
+ * Returns the coder that uses 64-byte shuffles, or empty if the JVM has no vectors of that size. The shuffles require AVX512_VBMI, which the JVM does not report. Without it the JVM emulates them, hundreds of times slower.
+ */
     public static Optional<Coder> wide() {
         return hasVectors() && WideKernel.hasVectorsOf64Bytes()
                 ? Optional.of(of("wide", WideKernel::new))
                 : Optional.empty();
     }
 
-    /** With kernels from elsewhere, one for each matrix. */
+    /**
+ * Returns a coder that creates one external kernel per matrix.
+ */
     public static Coder of(String name, Function<Coefficients, Kernel> kernels) {
         return new Coder(
                 name,
@@ -49,7 +56,9 @@ public final class Coder {
         return preparation.apply(coefficients);
     }
 
-    /** The kernels' classes must not be loaded where the incubating module is missing. */
+    /**
+ * Checks for the incubator vector module. The kernel classes must not be loaded without it.
+ */
     private static boolean hasVectors() {
         return ModuleLayer.boot().findModule("jdk.incubator.vector").isPresent()
                 && Coder.class.getModule().isNativeAccessEnabled();

@@ -1,8 +1,7 @@
 package io.cyxcloud.ingest.core.rs;
 
 /**
- * The matrix of a multiplication in GF(2^8), flat: a row for each output, a column for each input.
- * Immutable.
+ * A flattened matrix over GF(2^8), with one row per output and one column per input. Immutable.
  */
 public final class Coefficients {
     private final int rowCount;
@@ -31,7 +30,9 @@ public final class Coefficients {
         return columnCount;
     }
 
-    /** The element as 0 to 255. */
+    /**
+ * Returns the element as a value from 0 to 255.
+ */
     public int at(int row, int column) {
         return elements[row * columnCount + column] & 0xFF;
     }

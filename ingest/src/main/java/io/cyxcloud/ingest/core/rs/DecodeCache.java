@@ -7,21 +7,27 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /**
- * Decode matrices by erasure pattern, the least recently used one evicted first: a failed node
- * gives the same few patterns again and again. Thread-safe; a matrix may be computed twice, never
- * wrong.
+ * An LRU cache of decode matrices by erasure pattern. A failed node causes the same few patterns repeatedly. Thread-safe, although concurrent callers may compute a matrix twice.
  */
 final class DecodeCache {
-    /** All patterns that RS(10,4) has with up to three shards lost. */
+    /**
+ * Enough for all RS(10,4) patterns with up to three lost shards.
+ */
     static final int PATTERNS_MAX = 1024;
 
-    /** What the tables of all patterns of one code take at most. */
+    /**
+ * The memory limit for the tables of all cached patterns of one code.
+ */
     static final long TABLES_BYTES_MAX = 8 << 20;
 
-    /** Tables of the kernel with the largest, which has two of 64 bytes for a coefficient. */
+    /**
+ * The largest table size of any kernel: two 64-byte tables per coefficient.
+ */
     private static final int COEFFICIENT_BYTES = 128;
 
-    /** Which shards are read, and which outputs are made of them (in ascending order). */
+    /**
+ * The shards that are read and the shards that are computed from them, in ascending order.
+ */
     record Pattern(BitSet sources, BitSet wanted) {}
 
     private final int patternsMax;
@@ -34,8 +40,8 @@ final class DecodeCache {
     }
 
     /**
-     * For a code of k data and m parity shards, whose patterns have up to k times m coefficients.
-     */
+ * Creates a cache for a code with k data and m parity shards, whose patterns have up to k times m coefficients.
+ */
     static DecodeCache of(int k, int m) {
         long patternBytes = (long) COEFFICIENT_BYTES * k * m;
         return new DecodeCache(Math.clamp(TABLES_BYTES_MAX / patternBytes, 1, PATTERNS_MAX));

@@ -6,9 +6,7 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rebuilds shards of a systematic code. Its family names the shards to read; the matrix that makes
- * the wanted ones of these follows from the rows of both, and is kept for the next time.
- * Thread-safe.
+ * Reconstructs shards of a systematic code. The code family selects the source shards. The decode matrix is derived from the rows of the source and wanted shards, and is cached. Thread-safe.
  */
 final class Decoder {
     private final CodeFamily family;
@@ -17,8 +15,9 @@ final class Decoder {
     private final DecodeCache cache;
 
     /**
-     * @param matrix row i makes shard i of the data shards; at the top is the identity
-     */
+ * Creates a decoder.
+ * @param matrix row i computes shard i from the data shards; the top rows are the identity
+ */
     Decoder(CodeFamily family, Matrix matrix, Coder coder) {
         this.family = family;
         this.matrix = matrix;
@@ -27,10 +26,12 @@ final class Decoder {
         this.cache = DecodeCache.of(k, matrix.rowCount() - k);
     }
 
-    /** As {@link ErasureCode#reconstruct} says. */
+    /**
+ * Implements {@link ErasureCode#reconstruct}.
+ */
     void reconstruct(@Nullable MemorySegment[] shards, int[] wanted, MemorySegment[] outputs) {
         if (shards.length != matrix.rowCount()) {
-            throw new IllegalArgumentException(shards.length + " shards, not " + matrix.rowCount());
+            throw new IllegalArgumentException("expected " + matrix.rowCount() + " shards but got " + shards.length);
         }
         Shards.requireCount("output", outputs, wanted.length);
         BitSet wantedSet = requireMissing(shards, wanted);
@@ -54,7 +55,9 @@ final class Decoder {
         decoding.run(inputs, outputs, 0, size, false);
     }
 
-    /** What all of the wanted shards are made of, the fewest of those that are there. */
+    /**
+ * Returns the fewest available shards from which all wanted shards can be computed.
+ */
     private BitSet sources(@Nullable MemorySegment[] shards, int[] wanted) {
         BitSet there = new BitSet(shards.length);
         for (int index = 0; index < shards.length; index++) {
@@ -66,16 +69,14 @@ final class Decoder {
                     family.sources(index, sources, there)
                             .orElseThrow(() ->
                                     new IllegalArgumentException(
-                                            "shard %d of %s does not follow from %s"
-                                                    .formatted(index, family.label(), there))));
+                                            "shard %d of %s cannot be reconstructed from %s".formatted(index, family.label(), there))));
         }
         return sources;
     }
 
     /**
-     * Rows that make the wanted shards of the sources. The sources may be of some of the data only,
-     * a local group's: then they are as many as that data.
-     */
+ * Returns the multiplication that computes the wanted shards from the sources. The sources may cover only the data shards of one local group; their number then equals the number of those data shards.
+ */
     private Multiplication decoding(BitSet sources, int[] wanted) {
         Matrix rows = matrix.rows(sources.stream().toArray());
         int[] data = rows.usedColumns();
@@ -91,7 +92,7 @@ final class Decoder {
                 throw new IllegalArgumentException("wanted shards are not ascending indexes");
             }
             if (shards[index] != null) {
-                throw new IllegalArgumentException("shard " + index + " is there and wanted");
+                throw new IllegalArgumentException("wanted shard " + index + " is not missing");
             }
             set.set(index);
             previous = index;

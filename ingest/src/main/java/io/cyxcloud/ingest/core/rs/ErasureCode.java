@@ -7,18 +7,15 @@ import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A systematic code over GF(2^8): shards 0 to k - 1 are the data, the rest is made of them.
- *
- * <p>Shards are memory segments on the heap or outside it, at any alignment, all of the same size
- * in one call (0 is allowed), outputs distinct from each other and from inputs. Nothing is computed
- * but what is asked for. Thread-safe.
+ * A systematic code over GF(2^8). Shards 0 to k - 1 are the data, and the others are computed from them.
+ * 
+ * <p>Shards are on-heap or off-heap memory segments with any alignment. All shards in one call must have the same size, which may be 0. Outputs must not overlap each other or the inputs. Only the requested shards are computed. Thread-safe.
  */
 public sealed interface ErasureCode permits ReedSolomon, LocalReconstruction {
     /**
-     * The code of a family. Keep it: making it takes matrices, and it caches more.
-     *
-     * @throws IllegalArgumentException when there is none
-     */
+ * Creates the code for a family. Reuse the instance, because it computes and caches matrices.
+ * @throws IllegalArgumentException if the family has no supported code
+ */
     static ErasureCode of(CodeFamily family, Coder coder) {
         return switch (family) {
             case AnyOf(int k, int m) -> ReedSolomon.of(k, m, coder);
@@ -34,16 +31,17 @@ public sealed interface ErasureCode permits ReedSolomon, LocalReconstruction {
         return dataShards() + parityShards();
     }
 
-    /** Computes all parity shards of the data shards. */
+    /**
+ * Computes all parity shards from the data shards.
+ */
     void encode(MemorySegment[] data, MemorySegment[] parity);
 
     /**
-     * Computes the wanted shards, data or parity, from as few as it takes of those that are there.
-     *
-     * @param shards all shards by index; null where one is missing
-     * @param wanted indexes of missing shards, ascending
-     * @param outputs where to put them, in the order of {@code wanted}
-     * @throws IllegalArgumentException when those that are there do not give the wanted ones
-     */
+ * Computes the wanted data or parity shards from as few available shards as possible.
+ * @param shards all shards by index; null for a missing shard
+ * @param wanted indexes of missing shards, ascending
+ * @param outputs the destinations, in the order of {@code wanted}
+ * @throws IllegalArgumentException if the available shards are not enough
+ */
     void reconstruct(@Nullable MemorySegment[] shards, int[] wanted, MemorySegment[] outputs);
 }

@@ -22,12 +22,16 @@ final class Galois {
 
     private Galois() {}
 
-    /** The product of two field elements, each 0 to 255. */
+    /**
+ * Returns the product of two field elements, each 0 to 255.
+ */
     static int multiply(int a, int b) {
         return a == 0 || b == 0 ? 0 : EXP[LOG[a] + LOG[b]];
     }
 
-    /** The multiplicative inverse of a non-zero element. */
+    /**
+ * Returns the multiplicative inverse of a non-zero element.
+ */
     static int inverse(int a) {
         if (a == 0) {
             throw new ArithmeticException("zero has no inverse");
@@ -35,7 +39,9 @@ final class Galois {
         return EXP[ORDER - LOG[a]];
     }
 
-    /** {@code base} to the power of {@code exponent} (0 or more); 0 to the power of 0 is 1. */
+    /**
+ * Returns {@code base} to the power of {@code exponent} (0 or more). 0 to the power of 0 is 1.
+ */
     static int power(int base, int exponent) {
         if (exponent == 0) {
             return 1;

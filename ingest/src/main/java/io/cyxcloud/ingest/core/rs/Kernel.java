@@ -1,22 +1,25 @@
 package io.cyxcloud.ingest.core.rs;
 
 /**
- * The inner loops that multiply a column of shards by a matrix, on absolute addresses. Thread-safe.
+ * The inner loops that multiply a column of shards by a matrix, operating on absolute addresses. Thread-safe.
  */
 public interface Kernel {
-    /** What lengths must be a multiple of; a divisor of {@link #STEP_BYTES_MAX}. */
+    /**
+ * Returns the step size, which divides {@link #STEP_BYTES_MAX}. Lengths must be a multiple of it.
+ */
     int stepBytes();
 
-    /** Every slice of shards but the last is a multiple of it. */
+    /**
+ * The largest step size. Every shard slice except the last is a multiple of it.
+ */
     int STEP_BYTES_MAX = 1 << 10;
 
     /**
-     * Writes every output: output r = sum over c of coefficient (r, c) times input c, byte by byte.
-     *
-     * @param inputs address of each input, readable for {@code bytes}
-     * @param outputs address of each output, writable for {@code bytes}, apart from the inputs
-     * @param bytes a multiple of {@link #stepBytes()}
-     * @param accumulate add to what is in the outputs, instead of replacing it
-     */
+ * Writes every output, byte by byte: output r = sum over c of coefficient (r, c) times input c.
+ * @param inputs the address of each input, readable for {@code bytes}
+ * @param outputs the address of each output, writable for {@code bytes} and not overlapping the inputs
+ * @param bytes a multiple of {@link #stepBytes()}
+ * @param accumulate whether to add to the outputs instead of overwriting them
+ */
     void multiply(long[] inputs, long[] outputs, long bytes, boolean accumulate);
 }

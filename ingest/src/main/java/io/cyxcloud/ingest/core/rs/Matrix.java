@@ -14,12 +14,16 @@ final class Matrix {
         this.rows = rows;
     }
 
-    /** Element (r, c) is r to the power of c: any {@code columns} of its rows are independent. */
+    /**
+ * Returns the matrix whose element (r, c) is r to the power of c. Any {@code columns} of its rows are independent.
+ */
     static Matrix vandermonde(int rowCount, int columns) {
         return of(rowCount, columns, Galois::power);
     }
 
-    /** Element (r, c) as it is told. */
+    /**
+ * Returns the matrix whose element (r, c) is computed by the given function.
+ */
     static Matrix of(int rowCount, int columns, IntBinaryOperator element) {
         byte[][] rows = new byte[rowCount][columns];
         for (int row = 0; row < rowCount; row++) {
@@ -38,12 +42,16 @@ final class Matrix {
         return columns;
     }
 
-    /** Element as 0 to 255. */
+    /**
+ * Returns the element as a value from 0 to 255.
+ */
     int at(int row, int column) {
         return rows[row][column] & 0xFF;
     }
 
-    /** The chosen rows, in the order given. */
+    /**
+ * Returns the selected rows, in the given order.
+ */
     Matrix rows(int... indexes) {
         byte[][] chosen = new byte[indexes.length][];
         for (int i = 0; i < indexes.length; i++) {
@@ -52,12 +60,16 @@ final class Matrix {
         return new Matrix(columns, chosen);
     }
 
-    /** The chosen columns, in the order given. */
+    /**
+ * Returns the selected columns, in the given order.
+ */
     Matrix columns(int... indexes) {
         return of(rows.length, indexes.length, (row, column) -> at(row, indexes[column]));
     }
 
-    /** Indexes of the columns that are not zero, ascending. */
+    /**
+ * Returns the indexes of the non-zero columns, ascending.
+ */
     int[] usedColumns() {
         return IntStream.range(0, columns)
                 .filter(column -> Arrays.stream(rows).anyMatch(row -> row[column] != 0))
@@ -66,7 +78,7 @@ final class Matrix {
 
     Matrix times(Matrix right) {
         if (columns != right.rowCount()) {
-            throw new IllegalArgumentException("shapes do not fit");
+            throw new IllegalArgumentException("matrix dimensions do not match");
         }
         byte[][] product = new byte[rows.length][right.columns];
         for (int row = 0; row < rows.length; row++) {
@@ -78,10 +90,9 @@ final class Matrix {
     }
 
     /**
-     * The inverse, by Gauss-Jordan elimination.
-     *
-     * @throws ArithmeticException when the rows are dependent
-     */
+ * Returns the inverse, computed by Gauss-Jordan elimination.
+ * @throws ArithmeticException if the matrix is singular
+ */
     Matrix inverse() {
         int size = rows.length;
         byte[][] left = new byte[size][];

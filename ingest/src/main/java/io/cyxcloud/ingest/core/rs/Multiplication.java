@@ -3,22 +3,20 @@ package io.cyxcloud.ingest.core.rs;
 import java.lang.foreign.MemorySegment;
 
 /**
- * A matrix that multiplies a column of shards: output r = sum over c of matrix(r, c) times input c,
- * byte by byte. Thread-safe.
+ * Multiplies a column of shards by a matrix, byte by byte: output r = sum over c of matrix(r, c) times input c. Thread-safe.
  */
 @FunctionalInterface
 interface Multiplication {
     /**
-     * Bytes of a shard worked on at a time at most, so that a slice of every shard stays in cache.
-     */
+ * The most bytes of a shard processed at a time, so that one slice of every shard stays in cache.
+ */
     int SLICE_BYTES_MAX = 64 << 10;
 
     /**
-     * Multiplies over {@code length} bytes from {@code offset} of every segment.
-     *
-     * @param outputs must not overlap the inputs
-     * @param accumulate add to what is in the outputs, instead of replacing it
-     */
+ * Multiplies {@code length} bytes of every segment, starting at {@code offset}.
+ * @param outputs must not overlap the inputs
+ * @param accumulate whether to add to the outputs instead of overwriting them
+ */
     void run(
             MemorySegment[] inputs,
             MemorySegment[] outputs,

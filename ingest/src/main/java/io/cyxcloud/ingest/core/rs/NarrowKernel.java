@@ -12,10 +12,9 @@ import jdk.incubator.vector.ByteVector;
 import jdk.incubator.vector.VectorSpecies;
 
 /**
- * Four bits a look-up in vectors of 16 or 32 bytes: the product with a byte is the sum of the
- * products with its two nibbles. For AVX2 and for processors with vectors of 128 bits.
- *
- * <p>Outputs are made four at a time; rows that are missing to four repeat the last one.
+ * A kernel for AVX2 and 128-bit vector CPUs that looks up four bits at a time in vectors of 16 or 32 bytes. The product with a byte is the sum of the products with its two nibbles.
+ * 
+ * <p>Outputs are computed four at a time. An incomplete group repeats its last row.
  */
 final class NarrowKernel implements Kernel {
     private static final VectorSpecies<Byte> S =
@@ -26,7 +25,9 @@ final class NarrowKernel implements Kernel {
     private static final int STEP_BYTES = S.length();
     private static final int ROWS = 4;
 
-    /** A table for low nibbles and one for high nibbles for each of four rows. */
+    /**
+ * The size of one low-nibble and one high-nibble table for each of four rows.
+ */
     private static final long COLUMN_BYTES = 2L * ROWS * STEP_BYTES;
 
     private final MemorySegment tables;

@@ -7,18 +7,17 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A systematic Reed-Solomon code of k data and m parity shards over GF(2^8): any k shards give all
- * the others. The matrix is Backblaze's JavaReedSolomon's: vandermonde(k + m, k) times the inverse
- * of its top k rows, so that the top is the identity and shards are the same bytes as that
- * library's.
- *
- * <p>Thread-safe; the only state is a bounded cache of decode matrices.
+ * A systematic Reed-Solomon code with k data and m parity shards over GF(2^8). Any k shards determine all others. The matrix is vandermonde(k + m, k) times the inverse of its top k rows, so its top is the identity. Backblaze's JavaReedSolomon uses the same matrix and produces identical shards.
+ * 
+ * <p>Thread-safe. The only mutable state is a bounded cache of decode matrices.
  */
 public final class ReedSolomon implements ErasureCode {
     /** GF(2^8) has 256 distinct points, one for each shard. */
     public static final int SHARDS_MAX = Galois.FIELD_SIZE;
 
-    /** Compared at a time: what was just computed is still in the L1 or L2 cache. */
+    /**
+ * The bytes compared at a time, small enough that computed parity is still in the L1 or L2 cache.
+ */
     private static final int VERIFIED_BYTES_MAX = 16 << 10;
 
     private final int k;
@@ -29,7 +28,7 @@ public final class ReedSolomon implements ErasureCode {
 
     private ReedSolomon(int k, int m, Coder coder) {
         if (k < 1 || m < 1 || k + m > SHARDS_MAX) {
-            throw new IllegalArgumentException("RS(" + k + "," + m + ") is not a code");
+            throw new IllegalArgumentException("RS(" + k + "," + m + ") is not a valid code");
         }
         this.k = k;
         this.m = m;
@@ -46,11 +45,10 @@ public final class ReedSolomon implements ErasureCode {
     }
 
     /**
-     * The code of k data and m parity shards. Keep it: making it inverts a matrix.
-     *
-     * @param coder does the arithmetic; the shards are the same with any
-     * @throws IllegalArgumentException unless k and m are at least 1 and k + m at most 256
-     */
+ * Creates the code with k data and m parity shards. Reuse the instance, because creating it inverts a matrix.
+ * @param coder performs the arithmetic; all coders produce the same shards
+ * @throws IllegalArgumentException unless k and m are at least 1 and k + m is at most 256
+ */
     public static ReedSolomon of(int k, int m, Coder coder) {
         return new ReedSolomon(k, m, coder);
     }
@@ -80,9 +78,8 @@ public final class ReedSolomon implements ErasureCode {
     }
 
     /**
-     * Whether the parity shards are those of the data shards. Needs 16 KiB of scratch a parity
-     * shard.
-     */
+ * Returns whether the parity shards match the data shards. Uses 16 KiB of scratch memory per parity shard.
+ */
     public boolean verify(MemorySegment[] data, MemorySegment[] parity) {
         Shards.requireCount("data", data, k);
         Shards.requireCount("parity", parity, m);
@@ -120,12 +117,11 @@ public final class ReedSolomon implements ErasureCode {
     }
 
     /**
-     * Brings parity up to date after one data shard changed, without reading the other data.
-     *
-     * @param index the changed data shard, 0 to k - 1
-     * @param delta old content XOR new content of that shard
-     * @param parity all m parity shards, changed in place
-     */
+ * Updates the parity after one data shard changed, without reading the other data shards.
+ * @param index the changed data shard, 0 to k - 1
+ * @param delta the shard's old content XOR its new content
+ * @param parity all m parity shards, updated in place
+ */
     public void update(int index, MemorySegment delta, MemorySegment[] parity) {
         if (index < 0 || index >= k) {
             throw new IllegalArgumentException("data shard " + index + " of " + k);

@@ -5,7 +5,7 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
 /**
- * One table look-up a byte, eight bytes a step: runs anywhere and is the reference for the rest.
+ * The portable reference implementation. It does one table lookup per byte and processes eight bytes per step.
  */
 final class ScalarMultiplication implements Multiplication {
     private static final ValueLayout.OfLong EIGHT =
@@ -65,7 +65,9 @@ final class ScalarMultiplication implements Multiplication {
                 | (table[(int) (in >>> 56) & 0xFF] & 0xFFL) << 56;
     }
 
-    /** The whole multiplication table, 64 KiB: a row for each coefficient. */
+    /**
+ * Builds the full 64 KiB multiplication table, with one row per coefficient.
+ */
     private static byte[][] products() {
         byte[][] products = new byte[Galois.FIELD_SIZE][Galois.FIELD_SIZE];
         for (int a = 0; a < Galois.FIELD_SIZE; a++) {

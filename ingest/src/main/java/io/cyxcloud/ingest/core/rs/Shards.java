@@ -2,18 +2,22 @@ package io.cyxcloud.ingest.core.rs;
 
 import java.lang.foreign.MemorySegment;
 
-/** What is asked of the shards of one call. */
+/**
+ * Validates the shard arguments of coding calls.
+ */
 final class Shards {
     private Shards() {}
 
     static void requireCount(String what, MemorySegment[] segments, int count) {
         if (segments.length != count) {
             throw new IllegalArgumentException(
-                    segments.length + " " + what + " segments, not " + count);
+                    "expected " + count + " " + what + " segments but got " + segments.length);
         }
     }
 
-    /** All of one size, outputs to be written. */
+    /**
+ * Checks that all shards have the given size and that the outputs are writable.
+ */
     static long requireSameSize(long size, MemorySegment[] inputs, MemorySegment[] outputs) {
         for (MemorySegment input : inputs) {
             requireSize(size, input);
@@ -30,7 +34,7 @@ final class Shards {
     private static void requireSize(long size, MemorySegment segment) {
         if (segment.byteSize() != size) {
             throw new IllegalArgumentException(
-                    "a shard of " + segment.byteSize() + " bytes among shards of " + size);
+                    "expected a shard of " + size + " bytes but got " + segment.byteSize());
         }
     }
 }

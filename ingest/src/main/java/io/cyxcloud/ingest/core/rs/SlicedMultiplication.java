@@ -5,13 +5,12 @@ import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;
 
 /**
- * Feeds a {@link Kernel}: in slices that stay in the L2 cache, shards outside the heap where they
- * are, those on the heap through a slice of scratch (a kernel for arrays would have to be a second
- * copy of the inner loops, and the copy in cache costs little). What is left below the kernel's
- * step is done once more from further back, or by scalar code.
+ * Runs a {@link Kernel} on slices that fit in the L2 cache. Off-heap shards are processed in place. Heap shards are copied through scratch memory, because the in-cache copy is cheap and an array kernel would duplicate the inner loops. A tail shorter than the kernel's step is handled by one overlapping step or by scalar code.
  */
 final class SlicedMultiplication implements Multiplication {
-    /** Half of a 1 MiB L2 cache for the inputs' slices. */
+    /**
+ * The input slices use half of a 1 MiB L2 cache.
+ */
     private static final int INPUT_SLICES_BYTES = 512 << 10;
 
     private static final int STAGED_BYTES_MAX = 4 << 10;
@@ -24,7 +23,7 @@ final class SlicedMultiplication implements Multiplication {
 
     SlicedMultiplication(Coefficients coefficients, Kernel kernel) {
         if (Kernel.STEP_BYTES_MAX % kernel.stepBytes() != 0) {
-            throw new IllegalArgumentException("a step of " + kernel.stepBytes() + " bytes");
+            throw new IllegalArgumentException("unsupported kernel step of " + kernel.stepBytes() + " bytes");
         }
         this.kernel = kernel;
         this.scalar = new ScalarMultiplication(coefficients);
@@ -147,7 +146,7 @@ final class SlicedMultiplication implements Multiplication {
 
     private static long address(MemorySegment segment, long offset, long length) {
         if (!segment.scope().isAlive() || !segment.isAccessibleBy(Thread.currentThread())) {
-            throw new IllegalStateException("a shard's memory is closed or another thread's");
+            throw new IllegalStateException("shard memory is closed or confined to another thread");
         }
         return segment.asSlice(offset, length).address();
     }

@@ -14,16 +14,11 @@ import jdk.incubator.vector.VectorShape;
 import jdk.incubator.vector.VectorSpecies;
 
 /**
- * Six bits a look-up in vectors of 64 bytes, with the tables of {@link WideTables}. RS(10,4) takes
- * 14 shuffles (vpermb) an output and 64 bytes; nibble tables take 20.
- *
- * <p>A step is two vectors, so that each table loaded serves two look-ups. {@code selectFrom}
- * ignores the high two bits of an index, so the low six need no mask of ours. Two XORs in a row
- * become one vpternlog. The inner loops call the Vector API directly, which is always inlined:
- * methods of our own would not be, once the compiler has seen so many nodes, and every vector
- * crossing a call is boxed. Nor may they get larger: the first compiler gives up on them ("out of
- * virtual registers"), after which a process that starts busily may never compile them fully, and
- * runs at a three-hundredth of the speed. So adding to outputs is a pass of its own.
+ * A kernel that looks up six bits at a time in 64-byte vectors, using {@link WideTables}. RS(10,4) needs 14 shuffles (vpermb) per 64 output bytes, compared with 20 for nibble tables.
+ * 
+ * <p>A step covers two vectors, so each loaded table serves two lookups. {@code selectFrom} ignores the high two bits of an index, so the low six need no mask. Two consecutive XORs compile to one vpternlog.
+ * 
+ * <p>The inner loops call the Vector API directly because it is always inlined. Helper methods would exceed the compiler's node limit for inlining, and every vector that crosses a call is boxed. The loops must not grow either: the first-tier compiler would bail out ("out of virtual registers"), and a process that starts under load may then never fully compile them and run 300 times slower. For that reason, accumulating into outputs is a separate pass.
  */
 final class WideKernel implements Kernel {
     private static final VectorSpecies<Byte> S = ByteVector.SPECIES_512;
@@ -63,7 +58,9 @@ final class WideKernel implements Kernel {
         }
     }
 
-    /** A row of one input, which is what an update of parity is; the input comes from L2. */
+    /**
+ * Accumulates a single input into one output, as in a parity update. The input is read from the L2 cache.
+ */
     private static void addOne(long input, long table, long output, long bytes) {
         ByteVector low = ByteVector.fromMemorySegment(S, Memory.ALL, table, ORDER);
         ByteVector high = ByteVector.fromMemorySegment(S, Memory.ALL, table + 64, ORDER);
@@ -78,7 +75,9 @@ final class WideKernel implements Kernel {
         }
     }
 
-    /** Makes pieces of the products in scratch that stays in the L1 cache, and adds them. */
+    /**
+ * Computes the products piecewise in scratch memory that fits in the L1 cache, and adds them to the outputs.
+ */
     private void addRows(long[] inputs, long[] outputs, long bytes) {
         long pieceMax = Math.min(bytes, ADDED_BYTES_MAX);
         long[] from = new long[inputs.length];
@@ -112,7 +111,7 @@ final class WideKernel implements Kernel {
         int last = outputs.length - 1;
         int row = 0;
         while (row <= last) {
-            // Where fewer rows are left than a loop makes, it makes the last one twice.
+            // If fewer rows remain than a loop computes, the last row is repeated.
             int second = Math.min(row + 1, last);
             if (last - row < 2) {
                 two(

@@ -5,21 +5,16 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
 /**
- * Look-up tables for shuffles of 64 bytes, which look up six bits at once. Immutable.
- *
- * <p>A byte x is split into its low six bits and its high two. The coefficients with the low six is
- * one look-up. The high bits of <em>three</em> inputs make six bits again, and one look-up gives
- * the sum of their three coefficientss: 4 look-ups for 3 coefficients where nibble tables need 6.
- * Columns that are left over have a table of their own for the high bits, which repeats every four
- * entries.
- *
+ * Lookup tables for 64-byte shuffles, which look up six bits at once. Immutable.
+ * 
+ * <p>A byte is split into its low six bits and its high two. The product with the low six bits takes one lookup. The high bits of <em>three</em> inputs form another six bits, and one lookup gives the sum of their three products. Three products therefore take 4 lookups, where nibble tables need 6. Each leftover column has its own table for the high bits, which repeats every four entries.
+ * 
  * <pre>
  * for each row:  | group: low c0 | low c1 | low c2 | high c0 c1 c2 | next group ... | low c | high c | ...
  *                  64 bytes each
  * </pre>
- *
- * Outside the heap, because a table must start on a cache line: an array does not, and every load
- * would touch two lines.
+ * 
+ * The tables are off-heap so that each starts on a cache line. In an array, every load would touch two lines.
  */
 final class WideTables {
     static final int TABLE_BYTES = 64;
@@ -41,7 +36,9 @@ final class WideTables {
         }
     }
 
-    /** Address of the first table of a row; valid while this object is reachable. */
+    /**
+ * Returns the address of a row's first table. It is valid while this object is reachable.
+ */
     long address(int row) {
         return tables.address() + (long) row * rowBytes;
     }

@@ -6,15 +6,11 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Finds the distances of {@link CrcFold}: eight exponents, multiples of 8 below a limit, whose
- * powers of x add up to a multiple of CRC-64/NVME's polynomial P. By the birthday: of all pairs'
- * sums mod P, those two are joined that agree with a chosen constant in their top bits; two such
- * sums of four that are the same make a sum of eight that is 0. A run goes through some of the
- * constants; about one in three of the multiples under 2,600 bytes turns up at one of the first
- * few, shifted by some bytes. Not a test; arguments: limit in bytes, first constant, past the last.
- *
- * <p>With {@code 1741 150252 150253} it finds the one in use at once. {@code 2600 1 64} is how it
- * was found first (some minutes).
+ * Searches for the distances of {@link CrcFold}: eight exponents, all multiples of 8 below a limit, whose powers of x sum to a multiple of the CRC-64/NVME polynomial P.
+ * 
+ * <p>This is a birthday search. It computes the sums mod P of all pairs and joins two pairs if the top bits of their sum equal a chosen constant. Two equal sums of four give a sum of eight that is 0. Each run tries a range of constants. About one in three multiples under 2,600 bytes appears, shifted by some bytes, within the first few constants.
+ * 
+ * <p>This is a tool, not a test. Its arguments are the limit in bytes, the first constant and the end constant (exclusive). {@code 1741 150252 150253} finds the multiple in use immediately. {@code 2600 1 64} was the original search and takes a few minutes.
  */
 final class CrcFoldSearch {
     private static final int JOINED_BITS = 21;
@@ -22,7 +18,9 @@ final class CrcFoldSearch {
 
     private final int limitBytes;
 
-    /** Sums of pairs, sorted by their top bits, and the two exponents of each. */
+    /**
+ * The sums of all pairs, sorted by their top bits, and the two exponents of each pair.
+ */
     private final long[] sums;
 
     private final int[] exponents;
@@ -68,7 +66,9 @@ final class CrcFoldSearch {
         }
     }
 
-    /** x^(8e) mod P for every e below the limit; reflected, so that bit 63 is x^0. */
+    /**
+ * Returns x^(8e) mod P for every e below the limit, reflected so that bit 63 is x^0.
+ */
     static long[] powers(int limit) {
         long[] powers = new long[limit];
         long power = 1L << 63;
@@ -132,7 +132,7 @@ final class CrcFoldSearch {
             }
         }
         if (terms.isEmpty()) {
-            return; // a sum of four in another order
+            return; // the same four terms in another order
         }
         int largest = terms.last();
         List<Integer> distances = new ArrayList<>();

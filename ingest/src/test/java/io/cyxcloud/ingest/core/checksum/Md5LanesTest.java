@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** One by one and in lanes, the states give the JDK's digests. */
+/**
+ * Verifies that scalar and vectorized hashing match the JDK's digests.
+ */
 class Md5LanesTest {
     private static final int STEP = Md5State.BYTES_AT_ONCE;
     private final long seed = Long.getLong("seed", System.nanoTime());
@@ -47,7 +49,9 @@ class Md5LanesTest {
         }
     }
 
-    /** Random bytes at a random place of an array, and how far they are taken. */
+    /**
+ * Random bytes at a random array offset, with the number of bytes hashed so far.
+ */
     private final class Message {
         final Md5State state = new Md5State();
         final int length;

@@ -10,7 +10,9 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Every coder gives the scalar code's bytes: any length, offset, alignment, shape, memory. */
+/**
+ * Verifies that every coder matches the scalar coder for any length, offset, alignment, matrix shape and memory type.
+ */
 class CoderTest {
     private static final int[] LENGTHS = {
         0, 1, 15, 16, 31, 63, 64, 65, 127, 128, 129, 191, 255, 256, 257, 1023, 4096, 65_535, 65_537
@@ -77,7 +79,9 @@ class CoderTest {
                 .toArray(MemorySegment[]::new);
     }
 
-    /** Kind 0: native; 1: heap; 2: mixed. At any alignment. */
+    /**
+ * Allocates a randomly aligned segment. Kind 0 is native, 1 is heap and 2 is either.
+ */
     private MemorySegment segment(Arena arena, int size, int kind) {
         boolean heap = kind == 1 || (kind == 2 && random.nextBoolean());
         int shift = random.nextInt(64);

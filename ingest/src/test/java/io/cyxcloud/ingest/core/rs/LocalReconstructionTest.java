@@ -15,7 +15,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** LRC(12,2,2) against its definition, and every pattern of losses that can be made up for. */
+/**
+ * Checks LRC(12,2,2) against its definition and against every recoverable loss pattern.
+ */
 class LocalReconstructionTest {
     private static final LocalGroups SHAPE = new LocalGroups(12, 2, 2);
     private static final int TOTAL = 16;
@@ -28,7 +30,9 @@ class LocalReconstructionTest {
         System.out.println("-Dseed=" + seed);
     }
 
-    /** Of one row of bytes, the parity by the definition, a bit at a time. */
+    /**
+ * Computes the parity of one row of bytes bit by bit, directly from the definition.
+ */
     private static byte[] parity(byte[] data) {
         int[] parity = new int[4];
         for (int i = 0; i < 12; i++) {
@@ -119,18 +123,17 @@ class LocalReconstructionTest {
             } else {
                 assertThatThrownBy(() -> assertRebuilds(code, shards, missing))
                         .isInstanceOf(IllegalArgumentException.class)
-                        .hasMessageContaining("does not follow");
+                        .hasMessageContaining("cannot be reconstructed");
             }
         }
         assertThat(rebuilt).containsExactly(1, 16, 120, 560, 1568);
     }
 
     /**
-     * Each loss in a group takes an equation: the group has one, and two are over all data. So no
-     * code of the shape makes up for more.
-     */
+ * Each loss needs one equation. Each group has one equation, and two more span all data, so no code of this shape recovers more.
+ */
     private static boolean canBeMadeUpFor(int[] missing) {
-        int[] lost = new int[3]; // of each group, and global
+        int[] lost = new int[3]; // losses in each group, then global parities
         for (int index : missing) {
             lost[index < 12 ? index / 6 : index < 14 ? index - 12 : 2]++;
         }
@@ -169,7 +172,9 @@ class LocalReconstructionTest {
         }
     }
 
-    /** The largest group that the elements have room for. */
+    /**
+ * 15 is the largest group size that the field elements allow.
+ */
     @Test
     void otherGroupSizes() {
         for (int size : new int[] {3, 15}) {

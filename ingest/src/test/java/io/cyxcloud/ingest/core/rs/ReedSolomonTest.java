@@ -25,8 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Backblaze's parity bytes, every erasure pattern of small codes, random ones of large codes; with
- * every coder that this machine has.
+ * Checks every available coder against Backblaze's parity bytes, all erasure patterns of small codes, and random patterns of large codes.
  */
 class ReedSolomonTest {
     private final long seed = Long.getLong("seed", System.nanoTime());
@@ -71,7 +70,7 @@ class ReedSolomonTest {
             everyPattern(1, 1, 100, coder);
             everyPattern(4, 2, 130, coder);
             everyPattern(3, 3, 65, coder);
-            // above every kernel's step, with a rest
+            // larger than every kernel's step, with a remainder
             assertThat(everyPattern(10, 4, 331, coder)).isEqualTo(1 + 14 + 91 + 364 + 1001);
         }
     }
@@ -172,7 +171,7 @@ class ReedSolomonTest {
                     });
             assertThat(cache.size()).isLessThanOrEqualTo(3);
         }
-        // 1 was the one not used for longest when 3 came; 0 was used in between
+        // Pattern 1 was least recently used when 3 was added, because 0 had been used again.
         assertThat(computed).containsExactly(1, 2, 1, 1, 0);
         assertThat(DecodeCache.of(10, 4).patternsMax()).isEqualTo(DecodeCache.PATTERNS_MAX);
         assertThat(DecodeCache.of(128, 128).patternsMax()).isBetween(1, 8);
@@ -223,7 +222,9 @@ class ReedSolomonTest {
         return shards;
     }
 
-    /** All on the heap, or all outside it. */
+    /**
+ * Allocates segments that are either all on-heap or all off-heap.
+ */
     private MemorySegment[] segments(int count, int size) {
         boolean heap = random.nextBoolean();
         MemorySegment outside =
@@ -242,7 +243,9 @@ class ReedSolomonTest {
         return segment.toArray(ValueLayout.JAVA_BYTE);
     }
 
-    /** SHA-256 in counter mode over the label, cut into k shards. */
+    /**
+ * Generates k data shards by running SHA-256 in counter mode over the label.
+ */
     private static MemorySegment[] data(String label, int k, JsonNode vector)
             throws NoSuchAlgorithmException {
         MessageDigest sha256 = MessageDigest.getInstance("SHA-256");

@@ -37,12 +37,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides bucket commands on the row of the bucket's name. Only the latest deletion that began may
- * finish or cancel, so that an attempt that was overtaken can do no harm. A change of the rules
- * gets the next revision here; object partitions keep the highest they are told.
+ * Decides bucket commands against the row for the bucket's name. Only the most recently started deletion may finish or be cancelled, so a superseded attempt is harmless. Each rule change gets the next revision here, and object partitions keep the highest revision that they receive.
  */
 public final class BucketDecider {
-    /** Characters in a bucket's name; which names S3 allows is the gateway's business. */
+    /**
+ * The maximum length of a bucket name. The gateway enforces S3's other naming rules.
+ */
     public static final int NAME_LENGTH_MAX = 255;
 
     private BucketDecider() {}
@@ -57,7 +57,7 @@ public final class BucketDecider {
     public static Decision<BucketEvent, BucketReply> decide(
             @Nullable BucketRow row, long ownedCount, BucketCommand command) {
         if (command.name().isEmpty() || command.name().length() > NAME_LENGTH_MAX) {
-            return rejected(Rejection.INVALID_ARGUMENT, "a bucket name has 1 to 255 characters");
+            return rejected(Rejection.INVALID_ARGUMENT, "a bucket name must have 1 to 255 characters");
         }
         if (row == null) {
             return switch (command) {
@@ -78,7 +78,7 @@ public final class BucketDecider {
         if (command instanceof OfBucket meant
                 && meant.bucket() != null
                 && !meant.bucket().equals(row.bucket())) {
-            return rejected(Rejection.NO_SUCH_BUCKET, command.name() + " is another bucket now");
+            return rejected(Rejection.NO_SUCH_BUCKET, command.name() + " now refers to a different bucket");
         }
         return switch (command) {
             case CreateBucket _ -> rejected(Rejection.BUCKET_EXISTS, command.name());
@@ -152,8 +152,7 @@ public final class BucketDecider {
         if (document != null && document.size() > BucketSetting.DOCUMENT_BYTES_MAX) {
             return rejected(
                     Rejection.INVALID_ARGUMENT,
-                    "a document of %d bytes: expected up to %d"
-                            .formatted(document.size(), BucketSetting.DOCUMENT_BYTES_MAX));
+                    "the document has %d bytes: expected at most %d".formatted(document.size(), BucketSetting.DOCUMENT_BYTES_MAX));
         }
         BucketConfigured configured =
                 new BucketConfigured(
@@ -193,12 +192,12 @@ public final class BucketDecider {
             case UNVERSIONED ->
                     rejected(
                             Rejection.INVALID_BUCKET_STATE,
-                            "a bucket that is versioned can only be suspended");
+                            "versioning can be suspended but not removed");
             case SUSPENDED ->
                     now.objectLock()
                             ? rejected(
                                     Rejection.INVALID_BUCKET_STATE,
-                                    "object lock needs versioning, which cannot be suspended")
+                                    "versioning cannot be suspended while object lock is enabled")
                             : changed(
                                     row,
                                     set.commandId(),
@@ -288,7 +287,7 @@ public final class BucketDecider {
             after = BucketFold.apply(after, event).orElse(after);
         }
         if (after == null) {
-            throw new IllegalStateException("no bucket: " + List.of(events));
+            throw new IllegalStateException("no bucket row after applying " + List.of(events));
         }
         return Decision.of(new BucketDone(after), events);
     }
@@ -296,7 +295,7 @@ public final class BucketDecider {
     private static Decision<BucketEvent, BucketReply> superseded(BucketRow row) {
         return rejected(
                 Rejection.DELETION_SUPERSEDED,
-                row.name() + ": this deletion is no longer the bucket's latest");
+                row.name() + ": this deletion was superseded or cancelled");
     }
 
     private static Decision<BucketEvent, BucketReply> rejected(Rejection why, String detail) {

@@ -18,15 +18,21 @@ import io.cyxcloud.events.value.CommandId;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Folds bucket events into the row of the bucket's name; documents have rows of their own. */
+/**
+ * Folds bucket events into the row for the bucket's name. Configuration documents are stored in separate rows.
+ */
 public final class BucketFold {
-    /** Of a bucket that is created with object lock; object partitions are still to be told. */
+    /**
+ * The rules of a bucket created with object lock. They must still be broadcast to the object partitions.
+ */
     private static final BucketRules LOCKED =
             new BucketRules(1, BucketVersioning.ENABLED, true, null);
 
     private BucketFold() {}
 
-    /** The row after the event; empty when there is none. */
+    /**
+ * Returns the row after the event, or empty if the bucket was deleted.
+ */
     public static Optional<BucketRow> apply(@Nullable BucketRow row, BucketEvent event) {
         return switch (event) {
             case BucketCreated created ->
@@ -74,7 +80,7 @@ public final class BucketFold {
 
     private static BucketRow present(@Nullable BucketRow row, BucketEvent event) {
         if (row == null) {
-            throw new IllegalStateException("an event of a bucket that is not there: " + event);
+            throw new IllegalStateException("event for a nonexistent bucket: " + event);
         }
         return row;
     }

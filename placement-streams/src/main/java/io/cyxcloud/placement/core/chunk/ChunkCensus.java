@@ -19,16 +19,22 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Counts what is left of a chunk, from its row and the nodes whose shards do not count. */
+/**
+ * Evaluates a chunk's health from its row and the set of unavailable nodes.
+ */
 public final class ChunkCensus {
     private ChunkCensus() {}
 
-    /** Whether the write quorum was ever stored at one time: any so many shards make it. */
+    /**
+ * Returns whether a write quorum of shards was ever stored at the same time. Any combination of shards counts.
+ */
     public static boolean hasQuorum(ChunkRow row) {
         return row.shape() != null && row.storedMax() >= row.shape().scheme().writeQuorum();
     }
 
-    /** Indexes of shards that are left, on nodes that are not down. */
+    /**
+ * Returns the indexes of the shards stored on nodes that are not down.
+ */
     static BitSet left(ChunkRow row, NodesAway away) {
         return stored(
                 row.holders().stream()
@@ -36,12 +42,16 @@ public final class ChunkCensus {
                         .toList());
     }
 
-    /** The same while no node is draining. */
+    /**
+ * Returns the chunk's health, assuming that no node is draining.
+ */
     public static ChunkHealth health(ChunkRow row, Set<NodeId> down) {
         return health(row, NodesAway.down(down));
     }
 
-    /** What is left, on nodes that are not down. */
+    /**
+ * Returns the chunk's health. Shards on nodes that are down are unavailable.
+ */
     public static ChunkHealth health(ChunkRow row, NodesAway away) {
         BitSet left = left(row, away);
         BitSet missing = new BitSet();
@@ -77,9 +87,8 @@ public final class ChunkCensus {
     }
 
     /**
-     * Shards of a draining node that no node which stays has: as long as there are any, the chunk
-     * depends on it. None of a chunk that may never be committed, or is released.
-     */
+ * Returns how many of the chunk's shards are on this draining node and on no stable node. The chunk depends on the node until this is 0. Returns 0 for a chunk that is released or may never be committed.
+ */
     public static int needed(ChunkRow row, NodeId node, NodesAway away) {
         if (row.shape() == null || row.released() || !(hasQuorum(row) || row.overdue())) {
             return 0;
@@ -94,10 +103,8 @@ public final class ChunkCensus {
     }
 
     /**
-     * Copies that may go: every shard of the chunk is on a node that stays, and of these shards one
-     * more copy is. What a shard was moved from goes first; then what was there before its node was
-     * away, because the other copy stands where the rest of the chunk leaves room for it.
-     */
+ * Returns the duplicate copies that can be deleted, provided that every shard is on a stable node. The source of a move is removed first. Next is the original copy on a node that was unavailable, because its replacement was placed to fit the rest of the chunk.
+ */
     public static List<ShardHolder> spare(ChunkRow row, NodesAway away) {
         ChunkShape shape = row.shape();
         if (shape == null
@@ -135,7 +142,9 @@ public final class ChunkCensus {
         return copy.assigned() ? 2 : 1;
     }
 
-    /** Whether of the nodes that stay only the one that it is moved from has the shard. */
+    /**
+ * Returns whether the move is pending: its target is stable, and its source is the only stable node with the shard.
+ */
     private static boolean isMoving(ChunkRow row, ShardMove move, NodesAway away) {
         return away.stays(move.to())
                 && row.holders().stream()
@@ -147,7 +156,9 @@ public final class ChunkCensus {
                         .equals(List.of(move.from()));
     }
 
-    /** The row as readers want it; empty before the placement and once it is released. */
+    /**
+ * Returns the chunk's location for readers, or empty if the chunk is not yet placed or is released.
+ */
     public static Optional<ChunkLocation> locate(ChunkId chunk, ChunkRow row, NodesAway away) {
         ChunkShape shape = row.shape();
         if (shape == null || row.released()) {
@@ -172,7 +183,9 @@ public final class ChunkCensus {
                         shape.datacenters()));
     }
 
-    /** Indexes of which no node ever said anything; empty before the placement. */
+    /**
+ * Returns the indexes of the shards that have no shard event yet. The result is empty before the placement.
+ */
     static BitSet unseen(ChunkRow row) {
         BitSet unseen = new BitSet();
         if (row.shape() != null) {
@@ -186,7 +199,9 @@ public final class ChunkCensus {
         return unseen;
     }
 
-    /** Indexes that some node stores, down or not. */
+    /**
+ * Returns the indexes of the shards stored on any node, including nodes that are down.
+ */
     static BitSet stored(List<ShardHolder> holders) {
         BitSet indexes = new BitSet();
         for (ShardHolder holder : holders) {
@@ -197,7 +212,9 @@ public final class ChunkCensus {
         return indexes;
     }
 
-    /** Indexes that a node stores which is neither down nor leaving. */
+    /**
+ * Returns the indexes of the shards stored on a node that is neither down nor draining.
+ */
     private static BitSet staying(ChunkRow row, NodesAway away) {
         return stored(row.holders().stream().filter(holder -> away.stays(holder.node())).toList());
     }

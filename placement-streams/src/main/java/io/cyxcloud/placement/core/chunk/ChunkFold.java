@@ -24,10 +24,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * Folds placements and shard events into a chunk's row.
- *
- * <p>The two topics have no order between them. A row comes out the same however they are
- * interleaved, because they write different fields: placements the shape and who is assigned, shard
- * events who stored what, which copies do not count, and how many were stored at most.
+ * 
+ * <p>The two topics are not ordered relative to each other. Every interleaving produces the same row, because they write different fields. Placements write the shape and the assignments. Shard events write the state of each copy, the retired copies, and the maximum stored count.
  */
 public final class ChunkFold {
     private static final Comparator<ShardHolder> ORDER =
@@ -75,7 +73,9 @@ public final class ChunkFold {
         };
     }
 
-    /** A holder of a released chunk that says that the shard is deleted is forgotten. */
+    /**
+ * Applies a shard event. For a released chunk, a confirmed deletion removes the holder from the row.
+ */
     public static ChunkRow apply(ChunkRow row, ShardEvent event) {
         if (row.released() && event instanceof ShardDeleted) {
             List<ShardHolder> left =
@@ -113,7 +113,9 @@ public final class ChunkFold {
         return after.overdue() ? checked(after) : after;
     }
 
-    /** The chunk is committed, and its shards had time to be acknowledged. */
+    /**
+ * Updates the overdue flag of a committed chunk whose shards have had time to be acknowledged.
+ */
     public static ChunkRow checked(ChunkRow row) {
         if (row.shape() == null || row.released()) {
             return row;
@@ -121,16 +123,17 @@ public final class ChunkFold {
         return row.withOverdue(!ChunkCensus.hasQuorum(row) || !ChunkCensus.unseen(row).isEmpty());
     }
 
-    /** Its shards are to be deleted: from every node that may hold one, whatever is known of it. */
+    /**
+ * Marks the chunk as released. Its shards are then deleted from every node that may hold one, whatever their recorded state.
+ */
     public static ChunkRow release(ChunkRow row) {
         return new ChunkRow(
                 row.shape(), row.holders(), row.storedMax(), true, null, false, row.move());
     }
 
     /**
-     * Whether the node has a copy and some other node has one as well: by shard events alone, so
-     * that the row is the same however placements are interleaved with them.
-     */
+ * Returns whether this node and at least one other store the shard. It depends only on shard events, so that the interleaving with placements does not affect the row.
+ */
     private static boolean mayRetire(ChunkRow row, ShardEvent event) {
         List<NodeId> copies =
                 row.holders().stream()

@@ -20,25 +20,25 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is to be told of a chunk, and its row after that.
- *
- * <p>Nothing is told twice, because the row has what was told last; and that depends only on the
- * rest of the row and on the nodes that are down, so that rows come out the same whichever way the
- * log was interleaved. Nothing is told of a chunk before its write quorum, which may never come,
- * unless it was committed and the quorum had time to come; and nothing once it is released. What is
- * missing or to leave is told once more when a copy that was to be deleted has gone.
+ * The events to emit for a change to a chunk, and the resulting row.
+ * 
+ * <p>The row records the last emitted health, so nothing is emitted twice. That value depends only on the rest of the row and on the nodes that are down, so every interleaving of the log produces the same row. Nothing is emitted before a chunk reaches its write quorum, which may never happen, unless the chunk is committed and overdue. Nothing is emitted after it is released. Missing and draining shards are emitted again once a retired copy has been deleted.
  */
 public record ChunkNews(ChunkRow row, List<ChunkEvent> events) {
     public ChunkNews {
         events = List.copyOf(events);
     }
 
-    /** The same while no node is draining. */
+    /**
+ * Computes the transition, assuming that no node is draining.
+ */
     public static ChunkNews of(ChunkId chunk, ChunkRow before, ChunkRow after, Set<NodeId> down) {
         return of(chunk, before, after, NodesAway.down(down));
     }
 
-    /** Of the step from one row to the next. */
+    /**
+ * Computes the transition from one row to the next.
+ */
     public static ChunkNews of(ChunkId chunk, ChunkRow before, ChunkRow after, NodesAway away) {
         boolean hasQuorum = ChunkCensus.hasQuorum(after);
         if (after.released() || !(hasQuorum || after.overdue()) || after.shape() == null) {
@@ -54,7 +54,7 @@ public record ChunkNews(ChunkRow row, List<ChunkEvent> events) {
         boolean complete = now.leftCount() == scheme.totalShards();
         boolean onItsWay = !complete && now.missing().isEmpty();
         ChunkHealth told = after.told();
-        // then repair may choose the node again, and knows nothing of it otherwise
+        // Repair may now choose that node again, and has no other way to find out.
         boolean isFreed = hasRetired(before) && !hasRetired(after);
         boolean isMissingAgain = isFreed && !now.missing().isEmpty();
         boolean isLeavingAgain = isFreed && !now.leaving().isEmpty();
@@ -65,7 +65,7 @@ public record ChunkNews(ChunkRow row, List<ChunkEvent> events) {
                 boolean lost = !scheme.isDecodable(ChunkCensus.left(after, away));
                 events.addAll(told(chunk, now, complete, lost, survey));
             }
-            // it says how its shards are; which of them leave is said after it
+            // The health event comes first, followed by the shards that must move.
             boolean isLeavingNew = !isHealthNew || !now.leaving().isEmpty();
             if (isLeavingNew && !onItsWay) {
                 events.add(new ShardsLeaving(chunk, now.leaving(), now.leftCount(), survey));

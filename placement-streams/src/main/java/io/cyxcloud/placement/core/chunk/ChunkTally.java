@@ -11,8 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Counts chunks by what is left of them. There are as many counts as storage classes times shards
- * at most, however many chunks there are. For one thread.
+ * Counts chunks by shard availability. The number of counts is bounded by storage classes times shards, regardless of the number of chunks. Not thread-safe.
  */
 public final class ChunkTally {
     private static final Comparator<ChunkCount> ORDER =
@@ -36,7 +35,9 @@ public final class ChunkTally {
 
     private final Map<Alike, Sum> sums = new HashMap<>();
 
-    /** Takes a chunk, unless it was not placed yet or is released. */
+    /**
+ * Counts a chunk, unless it is not yet placed or is released.
+ */
     public void add(ChunkRow row, NodesAway away) {
         ChunkShape shape = row.shape();
         if (shape == null || row.released()) {
@@ -58,7 +59,9 @@ public final class ChunkTally {
         sums.merge(alike, new Sum(1, shape.lengthBytes()), Sum::plus);
     }
 
-    /** The counts, fullest chunks of a class first. */
+    /**
+ * Returns the counts by storage class, with the most available shards first.
+ */
     public List<ChunkCount> counts() {
         return sums.entrySet().stream()
                 .map(entry -> {

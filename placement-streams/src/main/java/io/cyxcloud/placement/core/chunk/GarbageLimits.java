@@ -3,18 +3,13 @@ package io.cyxcloud.placement.core.chunk;
 import io.cyxcloud.events.value.StreamManifest;
 
 /**
- * When what is deleted. All in ms of the object partitions' log time.
- *
- * @param horizonMs from the release of a stream to the deletion of its shards: the history horizon
- * @param unplacedMs from an acknowledgement of a shard to its deletion when no placement ever names
- *     its stream; more than the longest lease that a writer may take
- * @param checkAfterMs from a placement to the look whether the stream was committed and is safe;
- *     longer than a push may take, or shards that are on their way are rebuilt
- * @param announceEveryMs how often an object partition says how far it is
- * @param resendAfterMs when shards of a released chunk are not known to be deleted after so long,
- *     their nodes are told again; twice as long after each telling, up to a day
- * @param rememberedMs how long a stream without any shard is remembered, so that a shard that
- *     arrives late is deleted, too
+ * The timing of garbage collection. All values are in ms of the object partitions' log time.
+ * @param horizonMs the history window: the time from a stream's release to the deletion of its shards
+ * @param unplacedMs the time from a shard's acknowledgement to its deletion if its stream is never placed; must exceed the longest lease of a writer
+ * @param checkAfterMs the time from a placement to the check that the stream is committed and durable; must exceed the longest push, or in-flight shards are rebuilt
+ * @param announceEveryMs how often an object partition emits its watermark
+ * @param resendAfterMs the initial backoff before unconfirmed delete commands are resent; doubles with each attempt, up to a day
+ * @param rememberedMs how long the row of a fully deleted stream is kept, so that late shards are deleted too
  */
 public record GarbageLimits(
         long horizonMs,
@@ -27,10 +22,14 @@ public record GarbageLimits(
     private static final long MINUTE = 60 * SECOND;
     private static final long HOUR = 60 * MINUTE;
 
-    /** A node that is gone for good is told once a day; one that returns, at once. */
+    /**
+ * Deletes are resent daily to a node that never returns, and immediately to one that does.
+ */
     private static final long RESEND_MS_MAX = 24 * HOUR;
 
-    /** A week of history, as the design says; a day of margin over the longest lease. */
+    /**
+ * One week of history, as designed, and one day of margin over the longest lease.
+ */
     public static final GarbageLimits DEFAULT =
             of(7 * 24 * HOUR, StreamManifest.LEASE_MS_MAX + 24 * HOUR);
 
@@ -46,8 +45,8 @@ public record GarbageLimits(
     }
 
     /**
-     * The rest follows from the horizon: a short one is for tests, which must not wait for hours.
-     */
+ * Derives the other limits from the history window, so that tests with a short window do not wait for hours.
+ */
     public static GarbageLimits of(long horizonMs, long unplacedMs) {
         return new GarbageLimits(
                 horizonMs,
@@ -59,12 +58,11 @@ public record GarbageLimits(
     }
 
     /**
-     * From the end of a telling to the next.
-     *
-     * @param tellingCount how often all were told before that telling, in a row
-     */
+ * Returns the backoff between one round of delete commands and the next.
+ * @param tellingCount the number of consecutive earlier rounds
+ */
     long resendAfterMs(int tellingCount) {
-        int doublings = Math.min(tellingCount, 30); // from a second this is 34 years
+        int doublings = Math.min(tellingCount, 30); // one second doubled 30 times is 34 years
         return Math.max(resendAfterMs, Math.min(RESEND_MS_MAX, resendAfterMs << doublings));
     }
 }

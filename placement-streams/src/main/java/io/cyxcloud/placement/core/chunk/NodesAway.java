@@ -4,10 +4,9 @@ import io.cyxcloud.events.value.NodeId;
 import java.util.Set;
 
 /**
- * The nodes whose shards do not count, and those whose shards count and leave.
- *
+ * The nodes whose shards are unavailable, and the nodes whose shards are available but must be moved.
  * @param down failed and offline nodes
- * @param leaving draining nodes; failed ones among them are in both
+ * @param leaving draining nodes; a failed draining node is in both sets
  */
 public record NodesAway(Set<NodeId> down, Set<NodeId> leaving) {
     public static final NodesAway NONE = new NodesAway(Set.of(), Set.of());
@@ -17,17 +16,23 @@ public record NodesAway(Set<NodeId> down, Set<NodeId> leaving) {
         leaving = Set.copyOf(leaving);
     }
 
-    /** While no node is draining. */
+    /**
+ * Returns an instance without draining nodes.
+ */
     public static NodesAway down(Set<NodeId> nodes) {
         return new NodesAway(nodes, Set.of());
     }
 
-    /** Whether what is there is there to stay. */
+    /**
+ * Returns whether the node is neither down nor draining.
+ */
     public boolean stays(NodeId node) {
         return !down.contains(node) && !leaving.contains(node);
     }
 
-    /** Whether the node's shards are judged otherwise than before. */
+    /**
+ * Returns whether the node's status differs from its status in {@code before}.
+ */
     public boolean differsFor(NodeId node, NodesAway before) {
         return down.contains(node) != before.down.contains(node)
                 || leaving.contains(node) != before.leaving.contains(node);

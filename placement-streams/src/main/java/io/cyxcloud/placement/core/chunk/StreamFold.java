@@ -18,27 +18,32 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Folds placements, references and releases into a stream's row, and decides what becomes of the
- * stream as time passes.
- *
- * <p>Time is the lowest that any object partition says it is folded to: below it every reference
- * that will ever be is folded here, too. So a stream whose lease ended before it and that nobody
- * needs is an orphan for certain: a commit of it that is still to be folded will be rejected.
- *
- * <p>The topics have no order between them. Rows come out the same however they are interleaved,
- * once what is due has been looked at; references of one object partition are in the order of its
- * commands, and one that comes again has no effect.
+ * Folds placements, references and releases into a stream's row, and decides when the stream is checked and deleted.
+ * 
+ * <p>Time is the lowest watermark of all object partitions, so every reference before it has been folded here. An unreferenced stream whose lease ended before that time is certainly an orphan, because any later commit of it will be rejected.
+ * 
+ * <p>The topics are not ordered relative to each other. Once due work has been processed, every interleaving produces the same rows. References from one object partition arrive in command order, and duplicates have no effect.
  */
 public final class StreamFold {
-    /** What to do about a stream that is due. */
+    /**
+ * The action that is due for a stream.
+ */
     public enum Due {
-        /** Not yet. */
+        /**
+ * Nothing is due yet.
+ */
         NOTHING,
-        /** Whether its chunks have their write quorum, and each shard was acknowledged. */
+        /**
+ * Check that every chunk has its write quorum and that every shard was acknowledged.
+ */
         CHECK,
-        /** Walk over its chunks: delete, and delete again what is not known to be deleted. */
+        /**
+ * Scan the chunks and send delete commands for all shards whose deletion is unconfirmed.
+ */
         WALK,
-        /** Forget it. */
+        /**
+ * Remove the stream's row.
+ */
         FORGET
     }
 
@@ -50,7 +55,7 @@ public final class StreamFold {
             if (source.partition() != event.partition()) {
                 sources.add(source);
             } else if (event.offset() < source.offset()) {
-                return row; // folded already
+                return row; // already applied
             }
         }
         sources.add(new SourcePosition(event.partition(), event.offset()));
@@ -94,14 +99,18 @@ public final class StreamFold {
                 limits);
     }
 
-    /** Nobody may read it any more: it goes at once, unless somebody else needs it. */
+    /**
+ * Starts deletion immediately, skipping the history window, unless the stream still has an owner.
+ */
     private static StreamRow erased(StreamRow row) {
         return row.phase() == StreamPhase.KEPT && row.owners().isEmpty()
                 ? walking(row, StreamPhase.RELEASED, 0, 0, row.nodes(), 0)
                 : row;
     }
 
-    /** Its writer has given up. A stream that was committed all the same is not affected. */
+    /**
+ * Releases a stream that its writer abandoned. A stream that was committed anyway is not affected.
+ */
     public static StreamRow abandoned(StreamRow row) {
         return row.sources().isEmpty() ? erased(row) : row;
     }
@@ -124,7 +133,9 @@ public final class StreamFold {
         return row.sources().isEmpty() ? row : erased(row);
     }
 
-    /** One of its chunks was placed. */
+    /**
+ * Applies the placement of one of the stream's chunks.
+ */
     public static StreamRow placed(StreamRow row, ChunkPlaced placed, GarbageLimits limits) {
         boolean toBeChecked = row.checkMs() > 0 || row.phase() != StreamPhase.KEPT;
         if (row.placed() && row.leaseEndMs() >= placed.leaseEndMs() && toBeChecked) {
@@ -149,7 +160,9 @@ public final class StreamFold {
                 limits);
     }
 
-    /** Something is said of a shard of a stream that nothing else is known of. */
+    /**
+ * Returns the row for a stream that is known only from a shard event.
+ */
     public static StreamRow unplaced(long atMs, GarbageLimits limits) {
         return armed(
                 new StreamRow(
@@ -168,15 +181,19 @@ public final class StreamFold {
                 limits);
     }
 
-    /** Whether it is being deleted, or gone, and nobody needs it after all. */
+    /**
+ * Returns whether the stream is being deleted or is already deleted, and has no owner.
+ */
     public static boolean isGoing(StreamRow row) {
         return row.phase() != StreamPhase.KEPT && row.owners().isEmpty();
     }
 
-    /** What to do now. */
+    /**
+ * Returns the action that is due at {@code nowMs}.
+ */
     public static Due due(StreamRow row, long nowMs, GarbageLimits limits) {
         if (row.phase() != StreamPhase.KEPT && !isGoing(row)) {
-            return Due.NOTHING; // needed although it was released: what is left stays
+            return Due.NOTHING; // referenced again after its release, so keep the remaining shards
         }
         return switch (row.phase()) {
             case RELEASED -> row.dueMs() <= nowMs ? Due.WALK : Due.NOTHING;
@@ -186,7 +203,7 @@ public final class StreamFold {
                 if (endMs > 0 && endMs <= nowMs) {
                     yield Due.WALK;
                 }
-                boolean committed = !row.sources().isEmpty(); // and read until its horizon ends
+                boolean committed = !row.sources().isEmpty(); // also checked if released, because it is readable during the history window
                 yield committed && row.checkMs() > 0 && row.checkMs() <= nowMs
                         ? Due.CHECK
                         : Due.NOTHING;
@@ -194,7 +211,9 @@ public final class StreamFold {
         };
     }
 
-    /** The row after {@link Due#NOTHING} or {@link Due#CHECK}. */
+    /**
+ * Returns the row after {@link Due#NOTHING} or {@link Due#CHECK}.
+ */
     public static StreamRow looked(StreamRow row, long nowMs, GarbageLimits limits) {
         return armed(
                 new StreamRow(
@@ -214,24 +233,26 @@ public final class StreamFold {
     }
 
     /**
-     * The row after {@link Due#CHECK} of a stream of which a chunk's shards may still be on their
-     * way: it is looked at again.
-     *
-     * @param againMs when the last of them had time enough
-     */
+ * Returns the row after {@link Due#CHECK}, and schedules another check if shards may still be in flight.
+ * @param againMs the time by which the last shard should be acknowledged
+ */
     public static StreamRow checkedUpTo(
             StreamRow row, long nowMs, long againMs, GarbageLimits limits) {
         StreamRow looked = looked(row, nowMs, limits);
         return againMs <= nowMs ? looked : armed(looked.withCheck(againMs), limits);
     }
 
-    /** A shard of a stream that is being deleted, or is gone, has turned up. */
+    /**
+ * Resumes deletion because a shard of a released or deleted stream has appeared.
+ */
     public static StreamRow turnedUp(StreamRow row, int chunk, long nowMs) {
         int next = row.phase() == StreamPhase.RELEASED ? Math.min(row.nextChunk(), chunk) : chunk;
         return walking(row, StreamPhase.RELEASED, next, nowMs, row.nodes(), 0);
     }
 
-    /** Its chunks' rows name these nodes, too. */
+    /**
+ * Records that these nodes appear in the rows of the stream's chunks.
+ */
     public static StreamRow heldBy(StreamRow row, Collection<NodeId> nodes) {
         if (row.nodes().containsAll(nodes)) {
             return row;
@@ -240,12 +261,16 @@ public final class StreamFold {
                 Stream.concat(row.nodes().stream(), nodes.stream()).distinct().sorted().toList());
     }
 
-    /** A node that holds shards of it is back: what is being deleted is told again at once. */
+    /**
+ * Resends pending deletes immediately, because a node that holds shards of the stream has returned.
+ */
     public static StreamRow nodeReturned(StreamRow row, long nowMs) {
         return row.phase() == StreamPhase.RELEASED && isGoing(row) ? turnedUp(row, 0, nowMs) : row;
     }
 
-    /** The last shard of a chunk is deleted: the rest is looked at as if it was told once. */
+    /**
+ * Resets the backoff for the remaining chunks to its first step, because a chunk's last shard was deleted.
+ */
     public static StreamRow chunkDeleted(StreamRow row, long nowMs, GarbageLimits limits) {
         long soonMs = nowMs + limits.resendAfterMs();
         return row.phase() == StreamPhase.RELEASED && isGoing(row) && row.dueMs() > soonMs
@@ -253,13 +278,17 @@ public final class StreamFold {
                 : row;
     }
 
-    /** A step of the walk was done; it goes on at {@code nextChunk}. */
+    /**
+ * Records one step of the deletion scan, which continues at {@code nextChunk}.
+ */
     public static StreamRow walked(StreamRow row, int nextChunk, long nowMs) {
         return walking(
                 row, StreamPhase.RELEASED, nextChunk, nowMs, row.nodes(), row.tellingCount());
     }
 
-    /** The walk came to the end. */
+    /**
+ * Ends a deletion pass. Schedules a retry with backoff if shards remain, and otherwise marks the stream as deleted.
+ */
     public static StreamRow walkEnded(
             StreamRow row, boolean anyLeft, long nowMs, GarbageLimits limits) {
         return anyLeft
@@ -295,7 +324,9 @@ public final class StreamFold {
                 tellingCount);
     }
 
-    /** When a stream without owners may be deleted; 0 for never. */
+    /**
+ * Returns the time at which a stream without owners may be deleted, or 0 for never.
+ */
     private static long keptUntilMs(StreamRow row, GarbageLimits limits) {
         if (!row.sources().isEmpty()) {
             return row.releasedMs() + limits.horizonMs();
@@ -303,7 +334,9 @@ public final class StreamFold {
         return row.leaseEndMs() == 0 ? 0 : row.leaseEndMs() + 1;
     }
 
-    /** With the time when it is to be looked at. */
+    /**
+ * Returns the row with its next due time set.
+ */
     private static StreamRow armed(StreamRow row, GarbageLimits limits) {
         if (row.phase() != StreamPhase.KEPT) {
             return row;
@@ -313,8 +346,7 @@ public final class StreamFold {
             dueMs = row.checkMs();
         } else {
             dueMs = keptUntilMs(row, limits);
-            // the first look is the same whether it is committed by then or not: a commit leaves
-            // the index of what is due as it is
+            // The first check is due at the same time whether or not the stream is committed, so a commit does not change the due-time index.
             if (row.checkMs() > 0 && dueMs > 0) {
                 dueMs = Math.min(dueMs, row.checkMs());
             }

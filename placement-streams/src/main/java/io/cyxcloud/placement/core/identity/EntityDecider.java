@@ -28,8 +28,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Decides commands about policies, groups and roles, in the one order of all identity commands.
- * What documents say is checked by their senders, who know the grammar; here they are text.
+ * Decides commands about policies, groups and roles. All identity commands share one total order. Policy documents are opaque text here; the sender of a command parses and validates them.
  */
 public final class EntityDecider {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9+=,.@_-]+");
@@ -43,7 +42,7 @@ public final class EntityDecider {
             return Decision.reply(state.decided());
         }
         if (state.row() == null && !(command instanceof CreateEntity)) {
-            return missing("there is no " + named(command.entity()));
+            return missing(named(command.entity()) + " does not exist");
         }
         return switch (command) {
             case CreateEntity create -> create(state, create);
@@ -61,26 +60,25 @@ public final class EntityDecider {
         EntityKind kind = entity.kind();
         Optional<String> wrong =
                 kind == EntityKind.USER
-                        ? Optional.of("a user is created by a command of its own")
+                        ? Optional.of("users must be created with CreateUser")
                         : wrongName(entity.name(), kind.nameCharsMax())
                                 .or(() -> wrongDocument(kind, create.document()));
         if (wrong.isPresent()) {
             return invalid(wrong.get());
         }
         if (!ID.matcher(create.id()).matches()) {
-            return invalid("an id has 16 to 128 letters or digits");
+            return invalid("an id must have 16 to 128 letters or digits");
         }
         if (create.description().length() > IdentityLimits.DESCRIPTION_CHARS_MAX) {
             return invalid(
-                    "a description has up to %d characters"
-                            .formatted(IdentityLimits.DESCRIPTION_CHARS_MAX));
+                    "a description must not exceed %d characters".formatted(IdentityLimits.DESCRIPTION_CHARS_MAX));
         }
         if (state.row() != null) {
             return rejected(
-                    IdentityRejection.ENTITY_ALREADY_EXISTS, "%s exists".formatted(named(entity)));
+                    IdentityRejection.ENTITY_ALREADY_EXISTS, "%s already exists".formatted(named(entity)));
         }
         if (state.count() >= kind.countMax()) {
-            return tooMany("there are %d of kind %s".formatted(state.count(), text(kind)));
+            return tooMany("there are already %d entities of kind %s".formatted(state.count(), text(kind)));
         }
         return changed(
                 create,
@@ -95,7 +93,7 @@ public final class EntityDecider {
     private static Decision<IdentityEvent, IdentityReply> delete(
             EntityRow row, boolean isUsed, DeleteEntity delete) {
         if (row.entity().kind() == EntityKind.USER) {
-            return invalid("a user is deleted by a command of its own");
+            return invalid("users must be deleted with DeleteUser");
         }
         if (isUsed || !row.isBare()) {
             return rejected(
@@ -125,7 +123,7 @@ public final class EntityDecider {
         Optional<String> wrong =
                 kind.hasPolicies()
                         ? wrongName(set.policy(), IdentityLimits.POLICY_NAME_CHARS_MAX)
-                        : Optional.of("a managed policy has no policies");
+                        : Optional.of("a managed policy cannot have inline policies");
         if (wrong.isPresent()) {
             return invalid(wrong.get());
         }
@@ -138,29 +136,24 @@ public final class EntityDecider {
                     : missing("%s has no policy %s".formatted(named(row.entity()), set.policy()));
         }
         if (document.isBlank()) {
-            return invalid("a policy has a document");
+            return invalid("a policy document must not be blank");
         }
         policies.add(new InlinePolicy(set.policy(), document));
         policies.sort(Comparator.comparing(InlinePolicy::name));
         int chars = policies.stream().mapToInt(policy -> policy.document().length()).sum();
         return chars > kind.inlineCharsMax()
                 ? tooMany(
-                        "all policies of %s together have %d characters, %d more than a %s may have"
-                                .formatted(
-                                        named(row.entity()),
-                                        chars,
-                                        chars - kind.inlineCharsMax(),
-                                        text(kind)))
+                        "the inline policies of %s total %d characters, %d over the limit for a %s".formatted(named(row.entity()), chars, chars - kind.inlineCharsMax(), text(kind)))
                 : changed(set, row.withInline(policies));
     }
 
     private static Decision<IdentityEvent, IdentityReply> setAttachment(
             EntityRow row, boolean policyIsThere, SetAttachment set) {
         if (!row.entity().kind().hasPolicies()) {
-            return invalid("a managed policy has no policies");
+            return invalid("a policy cannot be attached to a managed policy");
         }
         if (!policyIsThere) {
-            return missing("there is no " + named(Entity.policy(set.policy())));
+            return missing(named(Entity.policy(set.policy())) + " does not exist");
         }
         List<String> attached = changed(row.attached(), set.policy(), set.attached());
         if (!set.attached() && attached.equals(row.attached())) {
@@ -169,26 +162,27 @@ public final class EntityDecider {
         }
         return attached.size() > IdentityLimits.ATTACHED_MAX
                 ? tooMany(
-                        "%s has %d managed policies"
-                                .formatted(named(row.entity()), row.attached().size()))
+                        "%s already has %d managed policies".formatted(named(row.entity()), row.attached().size()))
                 : changed(set, row.withAttached(attached));
     }
 
     private static Decision<IdentityEvent, IdentityReply> setMembership(
             EntityRow row, boolean groupIsThere, SetMembership set) {
         if (!groupIsThere) {
-            return missing("there is no " + named(Entity.group(set.group())));
+            return missing(named(Entity.group(set.group())) + " does not exist");
         }
         List<String> groups = changed(row.groups(), set.group(), set.member());
         if (!set.member() && groups.equals(row.groups())) {
             return missing("user %s is not in group %s".formatted(set.user(), set.group()));
         }
         return groups.size() > IdentityLimits.GROUPS_PER_USER_MAX
-                ? tooMany("user %s is in %d groups".formatted(set.user(), row.groups().size()))
+                ? tooMany("user %s is already in %d groups".formatted(set.user(), row.groups().size()))
                 : changed(set, row.withGroups(groups));
     }
 
-    /** The names with one more or one less, in their order. */
+    /**
+ * Returns a sorted copy of {@code names} with {@code name} added or removed.
+ */
     private static List<String> changed(List<String> names, String name, boolean there) {
         List<String> changed = new ArrayList<>(names);
         changed.remove(name);
@@ -203,7 +197,7 @@ public final class EntityDecider {
         return name.length() <= charsMax && NAME.matcher(name).matches()
                 ? Optional.empty()
                 : Optional.of(
-                        "a name has 1 to %d letters, digits or any of +=,.@_-".formatted(charsMax));
+                        "a name must have 1 to %d letters, digits or any of +=,.@_-".formatted(charsMax));
     }
 
     private static Optional<String> wrongDocument(EntityKind kind, String document) {
@@ -211,12 +205,11 @@ public final class EntityDecider {
         if (charsMax == 0) {
             return document.isEmpty()
                     ? Optional.empty()
-                    : Optional.of("a %s has no document".formatted(text(kind)));
+                    : Optional.of("a %s cannot have a document".formatted(text(kind)));
         }
         return document.isBlank() || document.length() > charsMax
                 ? Optional.of(
-                        "the document of a %s has 1 to %d characters, not %d"
-                                .formatted(text(kind), charsMax, document.length()))
+                        "the document of a %s must have 1 to %d characters, not %d".formatted(text(kind), charsMax, document.length()))
                 : Optional.empty();
     }
 

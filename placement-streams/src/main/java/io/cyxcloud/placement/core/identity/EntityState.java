@@ -6,14 +6,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What must be known to decide a command about policies, groups or roles.
- *
- * @param decided the reply to this very command, when it is a retry
- * @param row of what it is about; of a user that is there always one, if a bare one
- * @param otherIsThere whether the policy to attach or the group to join is there
- * @param count how many of its kind there are; only known for a command that creates one
- * @param isUsed whether a group has members, or a managed policy is attached; only known for a
- *     command that deletes it
+ * The state needed to decide a command about a policy, group or role.
+ * @param decided the original reply if the command is a retry, otherwise null
+ * @param row the entity that the command addresses; an existing user always has a row, possibly a bare one
+ * @param otherIsThere whether the policy to attach or the group to join exists
+ * @param count the number of entities of this kind; set only for create commands
+ * @param isUsed whether the group has members or the managed policy is attached; set only for delete commands
  */
 public record EntityState(
         @Nullable IdentityReply decided,
@@ -21,7 +19,9 @@ public record EntityState(
         boolean otherIsThere,
         int count,
         boolean isUsed) {
-    /** The row of what there is. */
+    /**
+ * Returns the row of an entity that is known to exist.
+ */
     EntityRow present() {
         return Objects.requireNonNull(row, "row");
     }

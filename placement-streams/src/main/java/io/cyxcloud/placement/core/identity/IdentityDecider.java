@@ -27,12 +27,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides commands about users and their keys. All identity commands are decided in one order, on
- * one partition: that a name and an access key are nobody else's is a look at the rows, and needs
- * no transaction.
+ * Decides commands about users and their access keys. All identity commands are decided in order on one partition, so a row lookup is enough to check that a name or an access key is unique. No transaction is needed.
  */
 public final class IdentityDecider {
-    /** What IAM takes. */
+    /**
+ * The user names that IAM accepts.
+ */
     private static final Pattern NAME =
             Pattern.compile("[A-Za-z0-9+=,.@_-]{1,%d}".formatted(IdentityLimits.NAME_CHARS_MAX));
 
@@ -66,26 +66,24 @@ public final class IdentityDecider {
         if (!NAME.matcher(create.name()).matches()) {
             return rejected(
                     IdentityRejection.INVALID_INPUT,
-                    "a user's name has 1 to %d letters, digits or any of +=,.@_-"
-                            .formatted(IdentityLimits.NAME_CHARS_MAX));
+                    "a user name must have 1 to %d letters, digits or any of +=,.@_-".formatted(IdentityLimits.NAME_CHARS_MAX));
         }
         if (create.displayName().isBlank()
                 || create.displayName().length() > IdentityLimits.DISPLAY_NAME_CHARS_MAX) {
             return rejected(
                     IdentityRejection.INVALID_INPUT,
-                    "a display name has 1 to %d characters"
-                            .formatted(IdentityLimits.DISPLAY_NAME_CHARS_MAX));
+                    "a display name must have 1 to %d characters".formatted(IdentityLimits.DISPLAY_NAME_CHARS_MAX));
         }
         if (!OWNER_ID.matcher(create.ownerId()).matches()) {
-            return rejected(IdentityRejection.INVALID_INPUT, "an owner id has 64 hex digits");
+            return rejected(IdentityRejection.INVALID_INPUT, "an owner id must have 64 hex digits");
         }
         if (state.user() != null) {
             return rejected(
-                    IdentityRejection.ENTITY_ALREADY_EXISTS, "user " + create.name() + " exists");
+                    IdentityRejection.ENTITY_ALREADY_EXISTS, "user " + create.name() + " already exists");
         }
         if (state.userCount() >= IdentityLimits.USERS_MAX) {
             return rejected(
-                    IdentityRejection.LIMIT_EXCEEDED, "there are " + state.userCount() + " users");
+                    IdentityRejection.LIMIT_EXCEEDED, "there are already " + state.userCount() + " users");
         }
         return accepted(
                 null,
@@ -141,16 +139,12 @@ public final class IdentityDecider {
         if (!ACCESS_KEY.matcher(create.accessKey()).matches()) {
             return rejected(
                     IdentityRejection.INVALID_INPUT,
-                    "an access key has %d to %d capitals and digits"
-                            .formatted(
-                                    IdentityLimits.ACCESS_KEY_CHARS_MIN,
-                                    IdentityLimits.ACCESS_KEY_CHARS_MAX));
+                    "an access key must have %d to %d upper-case letters or digits".formatted(IdentityLimits.ACCESS_KEY_CHARS_MIN, IdentityLimits.ACCESS_KEY_CHARS_MAX));
         }
         if (create.secret().sealed().size() > IdentityLimits.SECRET_BYTES_MAX) {
             return rejected(
                     IdentityRejection.INVALID_INPUT,
-                    "a sealed secret has up to %d bytes"
-                            .formatted(IdentityLimits.SECRET_BYTES_MAX));
+                    "an encrypted secret must not exceed %d bytes".formatted(IdentityLimits.SECRET_BYTES_MAX));
         }
         if (user == null) {
             return noSuchUser(create.user());
@@ -158,12 +152,12 @@ public final class IdentityDecider {
         if (state.accessKeyTaken()) {
             return rejected(
                     IdentityRejection.ENTITY_ALREADY_EXISTS,
-                    "access key " + create.accessKey() + " exists");
+                    "access key " + create.accessKey() + " already exists");
         }
         if (user.keys().size() >= IdentityLimits.KEYS_PER_USER_MAX) {
             return rejected(
                     IdentityRejection.LIMIT_EXCEEDED,
-                    "user %s has %d access keys".formatted(user.name(), user.keys().size()));
+                    "user %s already has %d access keys".formatted(user.name(), user.keys().size()));
         }
         return accepted(
                 user,
@@ -188,7 +182,7 @@ public final class IdentityDecider {
                         .findFirst()
                         .orElseThrow(() ->
                                 new IllegalStateException(
-                                        user.name() + " has not " + set.accessKey()));
+                                        user.name() + " has no access key " + set.accessKey()));
         return now == set.status()
                 ? Decision.reply(new IdentityDone(user))
                 : accepted(
@@ -218,17 +212,17 @@ public final class IdentityDecider {
             @Nullable UserRow before, IdentityEvent.OfUser event) {
         UserRow after = IdentityFold.apply(before, event).orElse(before);
         if (after == null) {
-            throw new IllegalStateException("no user: " + event);
+            throw new IllegalStateException("no user row for event " + event);
         }
         return Decision.of(new IdentityDone(after), event);
     }
 
     private static Decision<IdentityEvent, IdentityReply> noSuchUser(String name) {
-        return rejected(IdentityRejection.NO_SUCH_ENTITY, "there is no user " + name);
+        return rejected(IdentityRejection.NO_SUCH_ENTITY, "user " + name + " does not exist");
     }
 
     private static Decision<IdentityEvent, IdentityReply> noSuchKey(String accessKey) {
-        return rejected(IdentityRejection.NO_SUCH_ENTITY, "there is no access key " + accessKey);
+        return rejected(IdentityRejection.NO_SUCH_ENTITY, "access key " + accessKey + " does not exist");
     }
 
     private static Decision<IdentityEvent, IdentityReply> rejected(

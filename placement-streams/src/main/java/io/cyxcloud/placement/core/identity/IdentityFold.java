@@ -16,11 +16,15 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Folds events of a user and its keys into the row of their user. Secrets do not get into it. */
+/**
+ * Folds user and access key events into the user's row. The row never contains secrets.
+ */
 public final class IdentityFold {
     private IdentityFold() {}
 
-    /** The name of the user whose row an event changes. */
+    /**
+ * Returns the name of the user whose row the event changes.
+ */
     public static String user(IdentityEvent.OfUser event) {
         return switch (event) {
             case UserCreated created -> created.name();
@@ -32,7 +36,9 @@ public final class IdentityFold {
         };
     }
 
-    /** The row after the event; empty when there is none. */
+    /**
+ * Returns the row after the event, or empty if the user was deleted.
+ */
     public static Optional<UserRow> apply(@Nullable UserRow row, IdentityEvent.OfUser event) {
         return switch (event) {
             case UserCreated created ->
@@ -83,7 +89,7 @@ public final class IdentityFold {
 
     private static UserRow present(@Nullable UserRow row, IdentityEvent.OfUser event) {
         if (row == null) {
-            throw new IllegalStateException("an event of a user that is not there: " + event);
+            throw new IllegalStateException("event for an unknown user: " + event);
         }
         return row;
     }

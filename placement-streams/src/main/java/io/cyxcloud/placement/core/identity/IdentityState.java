@@ -5,14 +5,12 @@ import io.cyxcloud.events.state.UserRow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What must be known to decide a command about a user or its keys.
- *
- * @param decided the reply to this very command, when it is a retry
- * @param user the user that it is about, or whose access key it is about
- * @param accessKeyTaken whether somebody has the access key that it would create
- * @param userCount users that there are; only known for a command that creates one
- * @param hasPolicies whether the user has policies or is in groups; only known for a command that
- *     deletes it
+ * The state needed to decide a command about a user or an access key.
+ * @param decided the original reply if the command is a retry, otherwise null
+ * @param user the user that the command addresses, or the owner of the access key that it addresses
+ * @param accessKeyTaken whether the access key to create already exists
+ * @param userCount the number of users; set only for a command that creates a user
+ * @param hasPolicies whether the user has policies or group memberships; set only for a command that deletes the user
  */
 public record IdentityState(
         @Nullable IdentityReply decided,

@@ -16,13 +16,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a lifecycle says of a version or an upload, as S3 reads it: it goes when any enabled rule
- * lets go of it. Whether an object lock keeps it is not asked here. Times are Unix ms.
+ * Evaluates lifecycle rules for versions and multipart uploads. As in S3, an item expires as soon as any enabled rule expires it. Object lock is not considered here. Times are Unix milliseconds.
  */
 public final class Expirations {
     private Expirations() {}
 
-    /** Whether the current version of a key expires. */
+    /**
+ * Returns whether the current version of a key has expired.
+ */
     public static boolean isDue(
             Lifecycle lifecycle, String key, ObjectVersion current, long nowMs) {
         return any(
@@ -33,7 +34,9 @@ public final class Expirations {
                 });
     }
 
-    /** Whether a delete marker goes that is all that is left of its key. */
+    /**
+ * Returns whether a delete marker that is the only remaining version of its key has expired.
+ */
     public static boolean isDue(Lifecycle lifecycle, String key, MarkerRow lone, long nowMs) {
         return any(
                 lifecycle,
@@ -47,11 +50,10 @@ public final class Expirations {
     }
 
     /**
-     * Whether a version goes that is not current any more.
-     *
-     * @param sinceMs when the next newer one was written
-     * @param newerCount versions between it and the current one
-     */
+ * Returns whether a noncurrent version has expired.
+ * @param sinceMs when the next newer version was written
+ * @param newerCount the number of versions between this one and the current version
+ */
     public static boolean isDue(
             Lifecycle lifecycle,
             String key,
@@ -68,7 +70,9 @@ public final class Expirations {
                                 && takes(rule, key, noncurrent));
     }
 
-    /** Whether an upload that was not completed is aborted. */
+    /**
+ * Returns whether an incomplete multipart upload is due to be aborted.
+ */
     public static boolean isUploadDue(Lifecycle lifecycle, String key, long startedMs, long nowMs) {
         return any(
                 lifecycle,
@@ -78,7 +82,9 @@ public final class Expirations {
                                 && rule.filter().matches(key));
     }
 
-    /** What is told of a current version: the rule that lets go of it first, and when. */
+    /**
+ * Returns the earliest expiry of a current version and the rule that causes it, or null if no rule applies.
+ */
     public static @Nullable Expiry of(Lifecycle lifecycle, String key, ObjectVersion current) {
         return first(
                 lifecycle,
@@ -94,7 +100,9 @@ public final class Expirations {
                                 });
     }
 
-    /** The same of an upload. */
+    /**
+ * Returns the earliest abort time of an upload and the rule that causes it, or null if no rule applies.
+ */
     public static @Nullable Expiry ofUpload(Lifecycle lifecycle, String key, long startedMs) {
         return first(
                 lifecycle,
@@ -104,7 +112,9 @@ public final class Expirations {
                                 : null);
     }
 
-    /** When current versions expire by a rule; null for never. */
+    /**
+ * Returns when the rule expires a current version written at {@code writtenMs}, or null if it never does.
+ */
     private static @Nullable Long dueMs(Lifecycle lifecycle, LifecycleRule rule, long writtenMs) {
         return switch (rule.expiration()) {
             case AfterDays(int days) -> lifecycle.dueMs(writtenMs, days);

@@ -8,12 +8,10 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Where a lifecycle can find something: prefixes of keys, in order, none of which begins with
- * another. Looking elsewhere is a waste.
- *
- * @param current of objects that may expire
- * @param older of versions that are not current any more, and of delete markers
- * @param uploads of uploads that may be aborted
+ * The key prefixes that a lifecycle scan must visit. Each list is sorted, and no prefix in a list starts with another.
+ * @param current prefixes under which current versions may expire
+ * @param older prefixes under which noncurrent versions and delete markers may expire
+ * @param uploads prefixes under which multipart uploads may be aborted
  */
 public record Reach(List<String> current, List<String> older, List<String> uploads) {
     public Reach {
@@ -38,7 +36,7 @@ public record Reach(List<String> current, List<String> older, List<String> uploa
         lifecycle.rules().stream()
                 .filter(rule -> rule.enabled() && looks.test(rule))
                 .map(rule -> rule.filter().prefix() == null ? "" : rule.filter().prefix())
-                .sorted() // what begins with another stands right behind it
+                .sorted() // Sorting puts each prefix directly after the shorter prefix that covers it.
                 .forEach(prefix -> {
                     if (apart.isEmpty() || !prefix.startsWith(apart.getLast())) {
                         apart.add(prefix);

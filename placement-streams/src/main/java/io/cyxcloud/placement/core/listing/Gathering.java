@@ -7,11 +7,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first items of several ordered lists, each of which is asked for no more than its share: a
- * list that ends before the page does is asked to go on. For one thread.
+ * Builds one page from several sorted lists. Each list first supplies only its expected share of the page. A list that ends before the merged page does must then be continued. Not thread-safe.
  */
 public final class Gathering<T> {
-    /** Keys are spread by a hash: so far above the mean is one list in a few hundred thousand. */
+    /**
+ * Keys are distributed by hash, so only one list in a few hundred thousand exceeds the mean by this many standard deviations.
+ */
     private static final double DEVIATIONS = 4.5;
 
     private final List<Listing<T>> lists = new ArrayList<>();
@@ -19,23 +20,26 @@ public final class Gathering<T> {
     private @Nullable Listing<T> merged;
 
     /**
-     * Begins.
-     *
-     * @param firsts what each list gave when it was asked for {@link #share} items
-     * @param itemsMax of the page
-     */
+ * Starts a merge.
+ * @param firsts the first page of each list, fetched with a limit of {@link #share} items
+ * @param itemsMax the maximum size of the merged page
+ */
     public Gathering(List<Listing<T>> firsts, int itemsMax) {
         this.lists.addAll(firsts);
         this.itemsMax = itemsMax;
     }
 
-    /** How many items to ask each list for at first; at least 1, unless no items are wanted. */
+    /**
+ * Returns the number of items to fetch from each list initially. It is at least 1 unless {@code itemsMax} is 0.
+ */
     public static int share(int itemsMax, int lists) {
         double mean = (double) itemsMax / lists;
         return Math.min(itemsMax, (int) Math.ceil(mean + DEVIATIONS * Math.sqrt(mean)));
     }
 
-    /** The lists that have to go on before the page is known. */
+    /**
+ * Returns the indexes of the lists that must supply more items before the page is complete.
+ */
     public List<Integer> wanting() {
         if (itemsMax == 0) {
             return List.of();
@@ -50,12 +54,16 @@ public final class Gathering<T> {
                 .toList();
     }
 
-    /** The key after which a list has to go on. */
+    /**
+ * Returns the key after which the given list continues.
+ */
     public String after(int list) {
         return lists.get(list).after();
     }
 
-    /** What a list gave when it went on. */
+    /**
+ * Appends the next page of the given list.
+ */
     public void add(int list, Listing<T> next) {
         List<Item<T>> items = new ArrayList<>(lists.get(list).items());
         items.addAll(next.items());
@@ -63,7 +71,9 @@ public final class Gathering<T> {
         merged = null;
     }
 
-    /** The page, when no list is wanting. */
+    /**
+ * Returns the merged page. It is complete once {@link #wanting} is empty.
+ */
     public Listing<T> page() {
         if (merged == null) {
             merged = Listing.merge(lists, itemsMax);

@@ -8,23 +8,22 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The beginning of an ordered list of entries and common prefixes.
- *
- * @param more whether the list goes on
- * @param upTo the key up to which the list was looked through, when that is not the last item's:
- *     looking may end before an item is found; null otherwise
+ * One page of a sorted list of entries and common prefixes.
+ * @param more whether the list continues after this page
+ * @param upTo the last key scanned if the scan stopped past the last item, which happens when it ends before finding another item; otherwise null
  */
 public record Listing<T>(List<Item<T>> items, boolean more, @Nullable String upTo) {
-    /** One that was looked through up to its last item, or to the end. */
+    /**
+ * Creates a listing that was scanned up to its last item or to the end of the list.
+ */
     public Listing(List<Item<T>> items, boolean more) {
         this(items, more, null);
     }
 
     /**
-     * An entry, or a common prefix when {@code entry} is null.
-     *
-     * @param tie orders entries of one key; null where a key has one entry
-     */
+ * An entry, or a common prefix if {@code entry} is null.
+ * @param tie orders entries with the same key; null if keys are unique
+ */
     public record Item<T>(String key, @Nullable UUID tie, @Nullable T entry) {
         int compareTo(Item<?> other) {
             int byKey = compareUtf8(key, other.key);
@@ -45,12 +44,16 @@ public record Listing<T>(List<Item<T>> items, boolean more, @Nullable String upT
         items = List.copyOf(items);
     }
 
-    /** The key after which the list goes on; empty when there is none before it. */
+    /**
+ * Returns the key after which the list continues, or the empty string if no key was scanned.
+ */
     public String after() {
         return upTo != null ? upTo : items.isEmpty() ? "" : items.getLast().key();
     }
 
-    /** S3's order of keys: their UTF-8 bytes, unsigned, which is the order of code points. */
+    /**
+ * Compares keys in S3 order: by unsigned UTF-8 bytes, which equals code point order.
+ */
     public static int compareUtf8(String left, String right) {
         int both = Math.min(left.length(), right.length());
         for (int i = 0; i < both; i++) {
@@ -66,10 +69,8 @@ public record Listing<T>(List<Item<T>> items, boolean more, @Nullable String upT
     }
 
     /**
-     * The first {@code itemsMax} items of all lists together; a common prefix that several have
-     * comes once. A list that says more must have been asked for as many items, or reach as far as
-     * the result.
-     */
+ * Returns the first {@code itemsMax} items of the merged lists, without duplicate common prefixes. Every truncated list must have been fetched with at least that limit, or must extend as far as the result.
+ */
     public static <T> Listing<T> merge(List<Listing<T>> lists, int itemsMax) {
         PriorityQueue<Cursor<T>> heads =
                 new PriorityQueue<>(Comparator.comparing(c -> c, Cursor::compareHeads));
@@ -99,9 +100,8 @@ public record Listing<T>(List<Item<T>> items, boolean more, @Nullable String upT
     }
 
     /**
-     * As {@link #merge} of lists that may not have been looked through as far as the result: it
-     * ends where the first of them that goes on does.
-     */
+ * Merges like {@link #merge}, but accepts lists whose scans stopped early. The result ends at the lowest key at which a scan stopped.
+ */
     public static <T> Listing<T> mergeKnown(List<Listing<T>> lists, int itemsMax) {
         String known = null;
         for (Listing<T> list : lists) {

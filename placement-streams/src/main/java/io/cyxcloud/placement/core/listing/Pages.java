@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** Turns pages into listings and back. */
+/**
+ * Converts between the pages of the query API and {@link Listing}.
+ */
 public final class Pages {
     private Pages() {}
 
@@ -62,7 +64,9 @@ public final class Pages {
         return new Listing<>(items, page.truncated());
     }
 
-    /** A version in the order of listings: the newest of a key first. */
+    /**
+ * Returns the listing item for a version. Versions of one key sort newest first.
+ */
     public static Item<ListedVersion> item(ListedVersion entry) {
         return new Item<>(entry.key(), new UUID(~entry.sequence(), 0), entry);
     }

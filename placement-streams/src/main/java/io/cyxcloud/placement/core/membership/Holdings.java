@@ -9,13 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What chunk partitions have counted on the draining nodes, and which of these nothing depends on
- * any more. Mutable, for the one thread of the membership task. It is forgotten at a restart: the
- * partitions count again and again.
- *
- * <p>Writers follow the cluster map, and may send shards to a node for a moment after it began to
- * drain. So counts of that time do not count, and each partition must have found nothing in two
- * walks in a row: the second began after the first had ended.
+ * Tracks the shard counts that chunk partitions report for draining nodes, and determines when a drain is complete. Owned by the membership task's thread. The state is lost on restart, which is safe because the partitions recount continuously.
+ * 
+ * <p>Writers follow the cluster map with a delay and may still send shards to a node shortly after its drain began, so counts from that period are ignored. Each partition must also find no shards in two consecutive scans, the second of which began after the first ended.
  */
 final class Holdings {
     private static final int EMPTY_WALKS_MIN = 2;
@@ -26,20 +22,21 @@ final class Holdings {
     private long fromEpoch;
 
     /**
-     * Before anything was counted.
-     *
-     * @param partitionCount chunk partitions that there are
-     * @param drainMsMin what was counted sooner after a drain began does not count
-     */
+ * Creates a tracker with no counts.
+ * @param partitionCount the number of chunk partitions
+ * @param drainMsMin counts taken sooner than this after the start of a drain are ignored
+ */
     Holdings(int partitionCount, long drainMsMin) {
         this.partitionCount = partitionCount;
         this.drainMsMin = drainMsMin;
     }
 
-    /** A partition has counted; {@code node} as the map has it now. */
+    /**
+ * Records one partition's count. {@code node} is the node's entry in the current cluster map.
+ */
     void note(NoteHoldings said, NodeInfo node, long nowMs) {
         NodeOrder order = node.order();
-        // what was counted early and is read late was counted early
+        // Use the time of counting, so that an early count that is consumed late is still ignored.
         long countedMs = Math.min(nowMs, said.atMs());
         if (!node.isLeaving()
                 || order == null
@@ -56,16 +53,17 @@ final class Holdings {
         }
     }
 
-    /** Whether no partition needs anything that is on this node alone. */
+    /**
+ * Returns whether the node is draining and no partition needs a shard that exists only on it.
+ */
     boolean isFree(NodeInfo node) {
         Map<Integer, Integer> counts = emptyWalks.get(node.id());
         return node.isLeaving() && counts != null && isFree(counts);
     }
 
     /**
-     * What was counted before this epoch says nothing any more: copies that were counted on have
-     * gone or are leaving.
-     */
+ * Discards all counts from before {@code epoch}, because the other copies that they relied on may be gone or draining.
+ */
     void startOver(long epoch) {
         emptyWalks.clear();
         fromEpoch = epoch;

@@ -29,20 +29,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which nodes are members and in what health, from heartbeats, from silence, from who does
- * not reach them and from operators' orders. Mutable, for the one thread of the membership task;
- * time comes in as an argument.
- *
- * <p>The cluster map is folded from the events that come out. When a node was last heard is not
- * part of it: it is forgotten at a restart, and every node then has the full time to be heard.
- *
- * <p>Silence counts from when the node was last heard or, if that is later, from when we could last
- * have missed it: after a silence of <em>all</em> nodes, or a sleep of our own, the fault is
- * likelier ours, and nodes get their full time again. When more than a third of the nodes falls
- * silent in the same moment they are suspected, but not failed: that would start a storm of
- * repairs. When the others of them are heard again, those that are not yet have a moment to be. A
- * node in maintenance is suspected while it is silent, and fails when its time is up. One that was
- * replaced is forgotten once it is offline and silent.
+ * Decides cluster membership and node health from heartbeats, timeouts, unreachability reports and admin commands. Owned by the membership task's thread. The caller supplies the time.
+ * 
+ * <p>The cluster map is a fold of the returned events. Heartbeat times are not part of the map. They are lost on restart, and every node then gets a full timeout.
+ * 
+ * <p>A node's silence is measured from its last heartbeat. If <em>all</em> nodes were silent or this process was paused, the problem is probably local, so the timeouts of all nodes restart. If more than a third of the nodes fall silent together, they are suspected but not failed, which avoids a repair storm. When such a group starts to return, its remaining nodes get a grace period.
+ * 
+ * <p>A silent node in maintenance stays suspected and fails only when its maintenance window ends. A replaced node is removed once it is offline and silent.
  */
 public final class Membership {
     private final MembershipLimits limits;
@@ -60,10 +53,9 @@ public final class Membership {
     private int held;
 
     /**
-     * Goes on from a map.
-     *
-     * @param chunkPartitionCount partitions that count what draining nodes hold
-     */
+ * Resumes from an existing cluster map.
+ * @param chunkPartitionCount the number of chunk partitions that report shard counts for draining nodes
+ */
     public Membership(ClusterMap map, MembershipLimits limits, int chunkPartitionCount) {
         this.map = map;
         this.limits = limits;
@@ -76,20 +68,19 @@ public final class Membership {
     }
 
     /**
-     * A heartbeat was read.
-     *
-     * @return events, already folded into {@link #map}
-     */
+ * Processes a heartbeat.
+ * @return the resulting events, already folded into {@link #map}
+ */
     public List<NodeEvent> heard(Heartbeat heartbeat, long nowMs) {
         Heartbeat before = latest.get(heartbeat.node());
         if (before != null
                 && heartbeat.startedMs() < before.startedMs()
                 && nowMs - heardMs.getOrDefault(heartbeat.node(), nowMs)
                         < limits.suspectedAfterMs()) {
-            return List.of(); // the later start lives, or lived a moment ago
+            return List.of(); // A newer process with this node id is alive, or was very recently.
         }
         if (before != null && heartbeat.startedMs() > before.startedMs()) {
-            unreached.forget(heartbeat.node()); // that was said of the process before
+            unreached.forget(heartbeat.node()); // The reports concern the previous process.
         }
         if (anyHeardMs == Long.MIN_VALUE || nowMs - anyHeardMs >= limits.quietMs()) {
             floorMs = nowMs;
@@ -102,28 +93,33 @@ public final class Membership {
     }
 
     /**
-     * An operator orders something.
-     *
-     * @return events, already folded into {@link #map}; and why it is refused, or nothing
-     */
+ * Decides an admin command.
+ * @return the resulting events, already folded into {@link #map}, and the rejection reason, which is empty if the command was accepted
+ */
     public Decision<NodeEvent, String> order(OfOperator order, long nowMs) {
         Decision<NodeEvent, String> decision = orders.decide(map, order, sight(nowMs), nowMs);
         return new Decision<>(fold(decision.events()), decision.reply());
     }
 
-    /** A chunk partition has counted what a draining node holds. */
+    /**
+ * Records a chunk partition's shard count for a draining node.
+ */
     public void noted(NoteHoldings said, long nowMs) {
         map.node(said.node()).ifPresent(node -> holdings.note(said, node, nowMs));
     }
 
-    /** Somebody does not reach a node. It counts with the node's next heartbeat. */
+    /**
+ * Records a report that a node is unreachable. It takes effect with the node's next heartbeat.
+ */
     public void noted(NoteUnreached said, long nowMs) {
         if (map.node(said.node()).isPresent()) {
             unreached.noted(said, nowMs);
         }
     }
 
-    /** Time passes. Returns events, already folded into {@link #map}. */
+    /**
+ * Evaluates timeouts. Returns the resulting events, already folded into {@link #map}.
+ */
     public List<NodeEvent> tick(long nowMs) {
         if (tickMs == Long.MIN_VALUE || nowMs - tickMs > limits.pauseMs()) {
             floorMs = nowMs;
@@ -132,7 +128,7 @@ public final class Membership {
         held = 0;
         if (nowMs - Math.max(anyHeardMs, floorMs) >= limits.quietMs()
                 && map.nodes().size() >= limits.massNodesMin()) {
-            return List.of(); // nothing is heard at all: we are cut off
+            return List.of(); // No heartbeats arrive at all, so this process is assumed to be isolated.
         }
         List<NodeEvent> events = new ArrayList<>();
         for (NodeInfo node : map.nodes()) {
@@ -141,7 +137,9 @@ public final class Membership {
         return fold(events);
     }
 
-    /** Nodes that were silent long enough to fail at the last tick, but are too many at once. */
+    /**
+ * Returns the number of nodes whose failure the last tick deferred because too many nodes were silent at once.
+ */
     public int heldCount() {
         return held;
     }
@@ -183,12 +181,14 @@ public final class Membership {
                     events.add(degraded);
                 }
             }
-            case DRAINING, OFFLINE, MAINTENANCE -> {} // an operator's order
+            case DRAINING, OFFLINE, MAINTENANCE -> {} // The admin state takes precedence.
         }
         return events;
     }
 
-    /** What speaks against a node that is heard: its own word first, then others'. */
+    /**
+ * Returns why a live node is degraded, or an empty string. The node's own report takes precedence over reports from others.
+ */
     private String complaint(Heartbeat beat, @Nullable NodeInfo known, long nowMs) {
         if (!beat.degradedReason().isEmpty()) {
             return beat.degradedReason();
@@ -228,7 +228,7 @@ public final class Membership {
                     yield Optional.empty();
                 }
                 if (nowMs - heldMs.getOrDefault(node.id(), 0L) < limits.suspectedAfterMs()) {
-                    yield Optional.empty(); // the others are being heard again, one by one
+                    yield Optional.empty(); // Grace period: the other silent nodes are returning one by one.
                 }
                 yield Optional.of(
                         new NodeFailed(node.id(), "silent for " + silentMs + " ms", nowMs));
@@ -241,12 +241,16 @@ public final class Membership {
         };
     }
 
-    /** Whether another node has all that it had. */
+    /**
+ * Returns whether a successor node has taken over all of the node's shards.
+ */
     private static boolean isReplaced(@Nullable NodeOrder order) {
         return order != null && order.kind() == OrderKind.OFFLINE && order.successor() != null;
     }
 
-    /** Then it is not known which copies will be there. */
+    /**
+ * Returns whether any node outside maintenance is suspected, in which case it is unknown which copies will survive.
+ */
     private boolean isAnySuspected() {
         return map.nodes().stream()
                 .anyMatch(node ->
@@ -254,7 +258,9 @@ public final class Membership {
                                 && !node.isUnder(OrderKind.MAINTENANCE));
     }
 
-    /** Those that are silent for a moment count, too: they need not all go within a second. */
+    /**
+ * Returns whether the node fell silent together with more than a third of the members. Nodes that have been silent only briefly also count, because an outage need not reach all nodes within a second.
+ */
     private boolean isMassSilence(NodeId id, long nowMs) {
         long members =
                 map.nodes().stream().filter(other -> other.health() != NodeHealth.OFFLINE).count();

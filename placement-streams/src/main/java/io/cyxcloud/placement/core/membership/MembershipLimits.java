@@ -4,18 +4,15 @@ import io.cyxcloud.events.value.StorageClass;
 import java.util.List;
 
 /**
- * When a silent node counts as what.
- *
- * @param suspectedAfterMs silence after which a node gets no new shards; more than a pause of 3 s,
- *     which is no failure, the second between heartbeats, and what the log takes
- * @param failedAfterMs silence after which a node's shards count as gone; under 10 s
- * @param quietMs when no node at all is heard for this long, it is us who do not hear; with the
- *     second between heartbeats it must stay below the suspicion of a single node
- * @param pauseMs ticks further apart than this mean that we slept, not the nodes
- * @param massWindowMs nodes that fell silent within this time fell silent in the same moment
- * @param massNodesMin fewer silent nodes than this are never held to be our own fault
- * @param drainMsMin how long a drain takes at least, see {@link #DRAIN_MS_MIN}
- * @param classes what the nodes that stay must have room for when one is drained
+ * Timeouts and thresholds of the failure detector.
+ * @param suspectedAfterMs the silence after which a node receives no new shards; must exceed a tolerated pause of 3 s plus the 1 s heartbeat interval and the log's latency
+ * @param failedAfterMs the silence after which a node's shards count as unavailable; under 10 s
+ * @param quietMs if no node sends a heartbeat for this long, the detector assumes that it is isolated; this plus the 1 s heartbeat interval must stay below {@code suspectedAfterMs}
+ * @param pauseMs a longer gap between ticks means that the detector itself was paused
+ * @param massWindowMs nodes that fall silent within this window count as falling silent together
+ * @param massNodesMin the minimum number of silent nodes that can be treated as a local problem
+ * @param drainMsMin the minimum duration of a drain, see {@link #DRAIN_MS_MIN}
+ * @param classes the storage classes that the remaining nodes must support when a node is drained
  */
 public record MembershipLimits(
         long suspectedAfterMs,
@@ -27,19 +24,22 @@ public record MembershipLimits(
         long drainMsMin,
         List<StorageClass> classes) {
     /**
-     * Longer than a process takes to read an epoch of the map, and then a push and one more to
-     * another node: a chunk that is being written needs nothing of the node before its quorum.
-     */
+ * The default minimum duration of a drain. It exceeds the time that a writer needs to read a new map epoch, push a shard and retry the push on another node. This matters because a chunk in flight does not count against the node until it reaches its quorum.
+ */
     public static final long DRAIN_MS_MIN = 45_000;
 
     public static final MembershipLimits DEFAULT =
             new MembershipLimits(5_000, 8_000, 2_000, 1_000, 10_000, 3);
 
-    /** With four heartbeats a second: a node is failed within 3 s. */
+    /**
+ * Limits for four heartbeats per second, which fail a node within 3 s.
+ */
     public static final MembershipLimits FAST =
             new MembershipLimits(1_250, 2_250, 1_000, 1_000, 3_000, 3);
 
-    /** With the usual time for drains, and all storage classes anywhere. */
+    /**
+ * Creates limits with the default drain duration and all storage classes.
+ */
     public MembershipLimits(
             long suspectedAfterMs,
             long failedAfterMs,
@@ -65,11 +65,13 @@ public record MembershipLimits(
                 || suspectedAfterMs >= failedAfterMs
                 || massNodesMin < 2) {
             throw new IllegalArgumentException(
-                    "expected pause, quiet < suspected < failed and a mass of 2 nodes or more");
+                    "expected pauseMs and quietMs < suspectedAfterMs < failedAfterMs, and massNodesMin >= 2");
         }
     }
 
-    /** The same with another time for drains, and other classes that they leave room for. */
+    /**
+ * Returns a copy with the given minimum drain duration and storage classes.
+ */
     public MembershipLimits withDrains(long otherMsMin, List<StorageClass> otherClasses) {
         return new MembershipLimits(
                 suspectedAfterMs,

@@ -26,11 +26,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Folds node events into the cluster map: one epoch an event.
- *
- * <p>What is observed of a node and what is ordered about it come from different events. The map
- * has the order, and as health what both come to: a draining node that falls silent is suspected,
- * and is draining again when it returns.
+ * Folds node events into the cluster map, advancing the epoch once per event.
+ * 
+ * <p>A node's observed health and its admin state come from different events. The map stores the admin state and the effective health that results from both. For example, a draining node that falls silent is suspected, and is draining again when it returns.
  */
 public final class NodeFold {
     private NodeFold() {}
@@ -66,7 +64,7 @@ public final class NodeFold {
                     order);
         }
         if (old == null) {
-            throw new IllegalStateException("an event of a node that never joined: " + event);
+            throw new IllegalStateException("event for a node that never joined: " + event);
         }
         NodeOrder order = order(old, event, epoch);
         NodeHealth health = under(order, observed(old, event));
@@ -102,7 +100,9 @@ public final class NodeFold {
         };
     }
 
-    /** What is seen of the node, whatever is ordered; an offline one is looked at anew. */
+    /**
+ * Returns the node's observed health, ignoring its admin state. An offline node starts again as healthy.
+ */
     private static NodeHealth observed(NodeInfo old, NodeEvent event) {
         return switch (event) {
             case NodeJoined _, NodeReturned _ -> NodeHealth.HEALTHY;

@@ -27,8 +27,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides operators' orders. Functions of their arguments; the reply is why an order is refused and
- * what to do, and empty when it is carried out. What is so already is carried out without an event.
+ * Decides admin commands. All methods are pure. The reply is empty if the command is accepted; otherwise it gives the reason and a remedy. A command whose effect is already in place is accepted without an event.
  */
 final class Orders {
     private final RoomCheck room;
@@ -45,8 +44,7 @@ final class Orders {
                 map.node(order.node()).filter(node -> !node.isUnder(OrderKind.REMOVED));
         if (found.isEmpty()) {
             return refused(
-                    "there is no node %s: 'cyxcloud node list' shows those there are"
-                            .formatted(order.node()));
+                    "there is no node %s; run 'cyxcloud node list' to see the members".formatted(order.node()));
         }
         NodeInfo node = found.get();
         return switch (order) {
@@ -85,10 +83,7 @@ final class Orders {
         }
         if (!node.health().answers()) {
             return refused(
-                    "%s does not answer, so that nothing can be copied from it: start it, or give"
-                                    .formatted(node.id())
-                            + " it up once it has failed ('cyxcloud node remove %s')"
-                                    .formatted(node.id()));
+                    "%s is not responding, so its shards cannot be copied: start it, or remove".formatted(node.id()) + " it once it has failed ('cyxcloud node remove %s')".formatted(node.id()));
         }
         String refusal = room.toDrain(map, node, order.unusedClasses(), sight);
         return refusal.isEmpty() ? done(new NodeDraining(node.id(), nowMs)) : refused(refusal);
@@ -99,24 +94,21 @@ final class Orders {
         NodeInfo successor = map.node(order.successor()).orElse(null);
         if (successor == null || order.successor().equals(node.id())) {
             return refused(
-                    "there is no node %s to take the place of %s: start it first"
-                            .formatted(order.successor(), node.id()));
+                    "there is no node %s to replace %s: start it first".formatted(order.successor(), node.id()));
         }
         if (order.successor().equals(node.successor())) {
             return done();
         }
         if (!successor.health().takesShards()) {
             return refused(
-                    "%s takes no shards: 'cyxcloud node show %s' says why"
-                            .formatted(successor.id(), successor.id()));
+                    "%s does not accept shards; run 'cyxcloud node show %s' for the reason".formatted(successor.id(), successor.id()));
         }
         return switch (node.health()) {
-            // what it held is to be rebuilt in any case
+            // The shards of a failed node must be rebuilt anyway.
             case FAILED -> done(new NodeDraining(node.id(), nowMs, successor.id()));
             case SUSPECTED ->
                     refused(
-                            "%s does not answer; in a few seconds it is back or has failed"
-                                    .formatted(node.id()));
+                            "%s is not responding; retry in a few seconds, when it has returned or failed".formatted(node.id()));
             case MAINTENANCE ->
                     refused(
                             "%s is in maintenance: end that first ('cyxcloud node maintenance %s"
@@ -124,8 +116,7 @@ final class Orders {
                                     + " --end')");
             case OFFLINE ->
                     refused(
-                            "%s is offline, and nothing depends on it: 'cyxcloud node remove %s'"
-                                    .formatted(node.id(), node.id()));
+                            "%s is offline and holds no needed shards; run 'cyxcloud node remove %s'".formatted(node.id(), node.id()));
             case HEALTHY, DEGRADED, DRAINING -> {
                 String refusal = room.toReplace(map, node, successor, order.unusedClasses(), sight);
                 yield refusal.isEmpty()
@@ -144,19 +135,18 @@ final class Orders {
         }
         return sight.isHeard(node.id())
                 ? done(new DrainCancelled(node.id(), nowMs))
-                : refused(node.id() + " is offline and does not answer: start it first");
+                : refused(node.id() + " is offline and not responding: start it first");
     }
 
     private Decision<NodeEvent, String> maintain(
             ClusterMap map, NodeInfo node, MaintainNode order, long nowMs) {
         if (node.isLeaving() || node.isUnder(OrderKind.OFFLINE)) {
             return refused(
-                    "%s is being drained or is offline: 'cyxcloud node cancel-drain %s' ends that"
-                            .formatted(node.id(), node.id()));
+                    "%s is draining or offline; run 'cyxcloud node cancel-drain %s' first".formatted(node.id(), node.id()));
         }
         if (node.health() == NodeHealth.FAILED) {
             return refused(
-                    node.id() + " has failed, and its shards are counted as gone: start it first");
+                    node.id() + " has failed and its shards count as unavailable: start it first");
         }
         String refusal = room.toMaintain(map, node);
         return refusal.isEmpty()
@@ -170,12 +160,11 @@ final class Orders {
         }
         if (!node.isUnder(OrderKind.OFFLINE)) {
             return refused(
-                    "%s is a member: 'cyxcloud node drain %s' first, or stop it if it is lost"
-                            .formatted(node.id(), node.id()));
+                    "%s is a member; run 'cyxcloud node drain %s' first, or stop the node if its data is lost".formatted(node.id(), node.id()));
         }
         return sight.isSilent(node.id())
                 ? done(new NodeRemoved(node.id(), nowMs))
-                : refused(node.id() + " still runs, and would be a member again: stop it first");
+                : refused(node.id() + " is still running and would rejoin: stop it first");
     }
 
     private static Decision<NodeEvent, String> done(NodeEvent... events) {

@@ -9,32 +9,33 @@ import io.cyxcloud.placement.core.placement.Survival;
 import java.util.List;
 
 /**
- * Whether the other nodes can do without one: a function of its arguments. The answer is why not
- * and what to do, or empty. Bytes are counted over all datacenters.
+ * Checks whether the cluster can operate without a node. Each check is pure and returns the rejection reason with a remedy, or an empty string. Bytes are summed over all datacenters.
  */
 final class RoomCheck {
-    /** Of a node's capacity; what is above is kept free for writes and for the next failure. */
+    /**
+ * The usable part of a node's capacity. The rest is reserved for writes and for the next failure.
+ */
     private static final long FILLED_PERMILLE_MAX = 900;
 
     private static final int MIB_BITS = 20;
 
     private final List<StorageClass> classes;
 
-    /** For objects of these classes, which may be bound to datacenters. */
+    /**
+ * Creates a check for the given storage classes, which may be restricted to certain datacenters.
+ */
     RoomCheck(List<StorageClass> classes) {
         this.classes = List.copyOf(classes);
     }
 
     /**
-     * Whether the shards of a node fit on those that stay: for each storage class that the members
-     * have room for now, enough nodes in enough datacenters, and bytes for all.
-     *
-     * @param unusedClasses names of classes that need not fit
-     */
+ * Checks that a node's shards fit on the remaining nodes. Every storage class that can be placed now must still have enough nodes in enough datacenters, and the remaining nodes must have enough free space.
+ * @param unusedClasses the names of storage classes that are exempt from the check
+ */
     String toDrain(ClusterMap map, NodeInfo node, List<String> unusedClasses, Sight sight) {
         List<String> known = classes.stream().map(StorageClass::label).toList();
         if (!known.containsAll(unusedClasses)) {
-            return "storage classes are %s, and not all of %s".formatted(known, unusedClasses);
+            return "the storage classes are %s; at least one of %s is unknown".formatted(known, unusedClasses);
         }
         List<NodeInfo> staying =
                 map.nodes().stream()
@@ -46,12 +47,10 @@ final class RoomCheck {
             if (!refusal.isEmpty()
                     && !unusedClasses.contains(rules.label())
                     && Survival.of(map, rules).refusal().isEmpty()) {
-                return "without %s, %s. Add a node first".formatted(node.id(), refusal)
-                        + "; or, if nothing is stored as %s, say so: --unused %s"
-                                .formatted(rules.label(), rules.label());
+                return "without %s, %s. Add a node first".formatted(node.id(), refusal) + "; or, if nothing is stored as %s, pass --unused %s".formatted(rules.label(), rules.label());
             }
         }
-        // what other nodes that drain still hold is on its way to the same nodes
+        // Data on other draining nodes is moving to the same remaining nodes.
         long neededBytes =
                 sight.usedBytes(node)
                         + map.nodes().stream()
@@ -61,18 +60,17 @@ final class RoomCheck {
                                 .sum();
         long freeBytes =
                 staying.stream()
-                        .filter(other -> other.health() != NodeHealth.DEGRADED) // takes nothing
+                        .filter(other -> other.health() != NodeHealth.DEGRADED) // A degraded node accepts no shards.
                         .mapToLong(other -> freeBytes(other, sight))
                         .sum();
         return neededBytes <= freeBytes
                 ? ""
-                : "%s holds %d MiB, all that drains counted, and the others may take %d more"
-                                .formatted(
-                                        node.id(), neededBytes >> MIB_BITS, freeBytes >> MIB_BITS)
-                        + ". Add a node first, or delete";
+                : "%s holds %d MiB including other draining nodes, but the remaining nodes can accept only %d MiB".formatted(node.id(), neededBytes >> MIB_BITS, freeBytes >> MIB_BITS) + ". Add a node or delete data first";
     }
 
-    /** Whether the successor has room for what a node holds, and all do without that node. */
+    /**
+ * Checks that the successor has capacity for the node's data and that the node can be drained.
+ */
     String toReplace(
             ClusterMap map,
             NodeInfo node,
@@ -82,20 +80,13 @@ final class RoomCheck {
         long neededBytes = sight.usedBytes(node);
         long freeBytes = freeBytes(successor, sight);
         return neededBytes > freeBytes
-                ? "%s holds %d MiB, and %s may take %d more: choose a larger one, or drain %s"
-                        .formatted(
-                                node.id(),
-                                neededBytes >> MIB_BITS,
-                                successor.id(),
-                                freeBytes >> MIB_BITS,
-                                node.id())
+                ? "%s holds %d MiB, but %s can accept only %d MiB: choose a larger node, or drain %s".formatted(node.id(), neededBytes >> MIB_BITS, successor.id(), freeBytes >> MIB_BITS, node.id())
                 : toDrain(map, node, unusedClasses, sight);
     }
 
     /**
-     * Whether everything can be read while a node is silent: no more nodes away than every class
-     * survives that the members have room for.
-     */
+ * Checks that all data stays readable while the node is down. The number of unavailable nodes must not exceed the losses tolerated by any storage class that can be placed.
+ */
     String toMaintain(ClusterMap map, NodeInfo node) {
         long away =
                 map.nodes().stream()
@@ -104,9 +95,7 @@ final class RoomCheck {
         for (StorageClass rules : classes) {
             if (away + 1 > rules.scheme().family().lossesSurvived()
                     && Survival.of(map, rules).refusal().isEmpty()) {
-                return "%d other nodes are away or in maintenance".formatted(away)
-                        + ": with %s, some of %s might not be readable. Wait until they are back"
-                                .formatted(node.id(), rules.label());
+                return "%d other nodes are unavailable or in maintenance".formatted(away) + ": without %s too, some %s objects might be unreadable. Wait until those nodes return".formatted(node.id(), rules.label());
             }
         }
         return "";
@@ -118,7 +107,9 @@ final class RoomCheck {
                 && !node.isLeaving();
     }
 
-    /** One whose shards are elsewhere is not missed. */
+    /**
+ * Returns whether a node is unresponsive or in maintenance. Offline nodes do not count, because their shards have been moved.
+ */
     private static boolean isAway(NodeInfo node) {
         return node.health() != NodeHealth.OFFLINE
                 && (!node.health().answers() || node.isUnder(OrderKind.MAINTENANCE));

@@ -3,14 +3,22 @@ package io.cyxcloud.placement.core.membership;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 
-/** What is seen of nodes at this moment, beside what the cluster map has. */
+/**
+ * Heartbeat-derived node state that is not part of the cluster map.
+ */
 interface Sight {
-    /** Whether a heartbeat came lately. */
+    /**
+ * Returns whether the node sent a heartbeat recently.
+ */
     boolean isHeard(NodeId node);
 
-    /** Whether none came for so long that the node is suspected, or would be. */
+    /**
+ * Returns whether the node has been silent for at least the suspicion timeout.
+ */
     boolean isSilent(NodeId node);
 
-    /** Bytes that the node holds; all that it may hold, until it has said so. */
+    /**
+ * Returns the bytes stored on the node, or its full capacity if it has not reported yet.
+ */
     long usedBytes(NodeInfo node);
 }

@@ -6,26 +6,34 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Which nodes are slow: their disks take much longer than those of most others, a few heartbeats in
- * a row. That all are slow says nothing of one of them. Mutable, for one thread; time comes in as
- * an argument.
+ * Detects nodes whose disk latency is far above that of most other nodes for several consecutive heartbeats. If all nodes are slow, none is singled out. Not thread-safe. The caller supplies the time.
  */
 final class SlowNodes {
-    /** What no sound disk takes, at the 99th percentile, but for a moment. */
+    /**
+ * A p99 latency that a healthy disk reaches only briefly.
+ */
     private static final long SLOW_US_MIN = 250_000;
 
-    /** Times what half of the others take at most. */
+    /**
+ * A slow node's latency is at least this multiple of the other nodes' median.
+ */
     private static final long FACTOR = 10;
 
-    /** Of which something is known, for a comparison. */
+    /**
+ * The minimum number of other nodes with a known latency that a comparison needs.
+ */
     private static final int OTHERS_MIN = 3;
 
     private static final int BEATS_IN_A_ROW = 3;
 
-    /** A slow node gets no shards, and so may have nothing to show: then it is tried again. */
+    /**
+ * A slow node receives no shards and may therefore report no latency. It is tried again after this time.
+ */
     private static final long FORGIVEN_AFTER_MS = 60_000;
 
-    /** No more than one of so many nodes: the others have to do without them. */
+    /**
+ * At most one in this many nodes is marked slow, because the others must absorb the load.
+ */
     private static final int ONE_OF = 8;
 
     private record Seen(long slowestUs, int slowBeats, long slowMs) {}
@@ -34,11 +42,13 @@ final class SlowNodes {
 
     private final Map<NodeId, Seen> nodes = new HashMap<>();
 
-    /** A heartbeat was read. */
+    /**
+ * Records the latencies in a heartbeat.
+ */
     void heard(Heartbeat beat, long nowMs) {
         long slowestUs = Math.max(beat.readP99Us(), beat.writeP99Us());
         Seen before = nodes.getOrDefault(beat.node(), UNKNOWN);
-        if (slowestUs == 0) { // it did nothing
+        if (slowestUs == 0) { // The node performed no I/O.
             if (before.slowBeats() > 0 && nowMs - before.slowMs() >= FORGIVEN_AFTER_MS) {
                 nodes.put(beat.node(), UNKNOWN);
             }
@@ -55,7 +65,9 @@ final class SlowNodes {
                                 slowestUs, Math.max(0, before.slowBeats() - 1), before.slowMs()));
     }
 
-    /** So long that nothing is slow beside it, while too little is known. */
+    /**
+ * Returns the median latency of the other nodes. With too few samples, returns a value so large that no node counts as slow.
+ */
     private long medianOfOthers(NodeId node) {
         long[] others =
                 nodes.entrySet().stream()
@@ -70,10 +82,9 @@ final class SlowNodes {
     }
 
     /**
-     * Why it is slow; empty when it is not.
-     *
-     * @param isKnown whether it counts as unsound already
-     */
+ * Returns why the node counts as slow, or an empty string.
+ * @param isKnown whether the node is already degraded
+ */
     String against(NodeId node, boolean isKnown) {
         Seen seen = nodes.getOrDefault(node, UNKNOWN);
         boolean isSlow =
@@ -82,8 +93,7 @@ final class SlowNodes {
                         : seen.slowBeats() >= BEATS_IN_A_ROW
                                 && slowCount() <= Math.max(1, nodes.size() / ONE_OF);
         return isSlow
-                ? "its disks take %d ms, those of others a tenth of that at most"
-                        .formatted(seen.slowestUs() / 1_000)
+                ? "disk latency is %d ms, at least 10 times the median of the other nodes".formatted(seen.slowestUs() / 1_000)
                 : "";
     }
 

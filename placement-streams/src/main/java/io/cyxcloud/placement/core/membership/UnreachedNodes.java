@@ -9,15 +9,17 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Which nodes are heard by the log and not reached by those who read and write shards. Who does not
- * reach a node says so once a second. One that does not reach more than a third of all is cut off
- * itself, and is not listened to. Mutable, for one thread; time comes in as an argument.
+ * Detects nodes that send heartbeats but that shard readers and writers cannot reach. A client reports an unreachable node once per second. A client that reports more than a third of all nodes is assumed to be isolated itself and is ignored. Not thread-safe. The caller supplies the time.
  */
 final class UnreachedNodes {
-    /** A report holds for so long: some may be lost or late. */
+    /**
+ * How long a report stays valid. This allows for lost or late reports.
+ */
     private static final long HOLDS_MS = 4_000;
 
-    /** Of one reporter alone: a connection that breaks is made again sooner. */
+    /**
+ * How long a single reporter must keep reporting. A broken connection is re-established sooner.
+ */
     private static final long ALONE_AFTER_MS = 2_000;
 
     private record Reports(long firstMs, long lastMs) {}
@@ -34,7 +36,9 @@ final class UnreachedNodes {
                                         holds(before, nowMs) ? before.firstMs() : nowMs, nowMs));
     }
 
-    /** Who does not reach it; empty when it is reached, or when that is not known for certain. */
+    /**
+ * Returns a reason that names the clients that cannot reach the node, or an empty string if the evidence is insufficient.
+ */
     String against(NodeId node, int memberCount, long nowMs) {
         Map<String, Reports> said = nodes.get(node);
         if (said == null) {
@@ -56,8 +60,7 @@ final class UnreachedNodes {
                                 .map(Map.Entry::getValue)
                                 .anyMatch(one -> one.lastMs() - one.firstMs() >= ALONE_AFTER_MS);
         return isCertain
-                ? "it is not reached by "
-                        + reporters.stream().sorted().collect(Collectors.joining(", "))
+                ? "unreachable from " + reporters.stream().sorted().collect(Collectors.joining(", "))
                 : "";
     }
 

@@ -14,11 +14,15 @@ import io.cyxcloud.events.value.VersionName.NullVersion;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What forbids a write: the writer's own condition, a retention, a legal hold. */
+/**
+ * Checks the preconditions of a write: the request's condition, retention and legal hold.
+ */
 public final class Conditions {
     private Conditions() {}
 
-    /** Why the condition does not hold of a version; a delete marker is no version. */
+    /**
+ * Returns the rejection if the row does not satisfy the condition. A delete marker counts as no object.
+ */
     static Optional<ObjectRejected> violation(@Nullable ObjectRow row, WriteCondition condition) {
         return switch (condition) {
             case Always _ -> Optional.empty();
@@ -30,7 +34,7 @@ public final class Conditions {
                                     "If-None-Match: the object exists");
             case IfEtag(String etag) -> {
                 if (row == null) {
-                    yield refuse(Rejection.NO_SUCH_KEY, "If-Match: there is no object");
+                    yield refuse(Rejection.NO_SUCH_KEY, "If-Match: the object does not exist");
                 }
                 yield etag.equals("*") || etag.equals(row.version().etag())
                         ? Optional.empty()
@@ -41,7 +45,9 @@ public final class Conditions {
         };
     }
 
-    /** Why a version may not go. */
+    /**
+ * Returns the rejection if a legal hold or a retention period forbids deleting the version.
+ */
     public static Optional<ObjectRejected> protection(
             VersionRow row, long atMs, boolean bypassGovernance) {
         if (!(row instanceof ObjectRow object)) {
@@ -49,7 +55,7 @@ public final class Conditions {
         }
         ObjectVersion version = object.version();
         if (version.legalHold()) {
-            return refuse(Rejection.OBJECT_LOCKED, "a legal hold is on the version");
+            return refuse(Rejection.OBJECT_LOCKED, "the version is under a legal hold");
         }
         Retention retention = version.retention();
         if (retention == null || retention.untilMs() <= atMs) {
@@ -69,7 +75,9 @@ public final class Conditions {
         };
     }
 
-    /** Why a new version may not take the place of the null version, when it is to be that. */
+    /**
+ * Returns the rejection if the write would replace a null version that is locked.
+ */
     static Optional<ObjectRejected> replacement(ObjectState state, long atMs) {
         VersionRow replaced =
                 ObjectDecider.writesNullVersion(state) ? state.find(new NullVersion()) : null;

@@ -28,12 +28,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides erasures. What is erased is a data key. Only a rewind gives one to a second version,
- * which is of the same object key; so all that have it are here. Those of the past go with the one
- * that is named; another that is still there has to be meant, too.
+ * Decides erasures. An erasure destroys a data key. Only a point-in-time restore gives two versions the same data key, and both then belong to the same object key, so the state contains every version that uses it. Historical versions that share the data key are erased with the named version. If a live version shares it, the command must cover that version too.
  */
 public final class ErasureDecider {
-    /** Versions, and rows of history, that one command looks at: as many may change at once. */
+    /**
+ * The maximum number of versions, and of history rows, that one command examines and may change.
+ */
     public static final int ROWS_MAX = 10_000;
 
     private ErasureDecider() {}
@@ -43,9 +43,7 @@ public final class ErasureDecider {
         if (state.versions().size() > ROWS_MAX || state.past().rows().size() > ROWS_MAX) {
             return rejected(
                     Rejection.INVALID_ARGUMENT,
-                    "more than %,d versions, there or in the history: delete some that are there, or"
-                                    .formatted(ROWS_MAX)
-                            + " wait until the oldest have left the history");
+                    "the key has more than %,d live or historical versions: delete some live versions, or".formatted(ROWS_MAX) + " wait until the oldest have left the history window");
         }
         List<ObjectRow> present = present(state);
         List<ObjectRow> all = new ArrayList<>(present);
@@ -53,7 +51,7 @@ public final class ErasureDecider {
         Set<VersionId> named = ids(all.stream().filter(row -> isNamed(row, erase.version())));
         if (named.isEmpty()) {
             return erase.version() == null
-                    ? rejected(Rejection.NO_SUCH_KEY, "there is nothing of it, nor in the history")
+                    ? rejected(Rejection.NO_SUCH_KEY, "the key has no live or historical versions")
                     : rejected(Rejection.NO_SUCH_VERSION, erase.version().text());
         }
         Set<WrappedKey> dropped =
@@ -85,7 +83,9 @@ public final class ErasureDecider {
         return new Decision<>(events, new ObjectAccepted(erase.version(), false));
     }
 
-    /** Why a version that is there may not go. */
+    /**
+ * Returns the rejection if a live version must not be erased.
+ */
     private static Optional<ObjectReply> refusal(
             ObjectRow row, Set<VersionId> named, EraseObject erase, long logMs) {
         String version = new ExactVersion(row.sequence(), row.id()).text();
@@ -93,9 +93,7 @@ public final class ErasureDecider {
             return Optional.of(
                     new ObjectRejected(
                             Rejection.INVALID_ARGUMENT,
-                            "version %s has the same bytes, by a rewind: erase the whole key, or"
-                                            .formatted(version)
-                                    + " delete that version first"));
+                            "version %s shares the same data because of a point-in-time restore: erase all versions of the key, or".formatted(version) + " delete that version first"));
         }
         return Conditions.protection(row, logMs, erase.bypassGovernance())
                 .map(why -> new ObjectRejected(why.reason(), why.detail() + ": " + version));

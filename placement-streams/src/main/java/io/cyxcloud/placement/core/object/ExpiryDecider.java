@@ -18,9 +18,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether the lifecycle lets go of something now. What it lets go of goes as if somebody
- * had deleted it who may pass over no lock. Whether it is to go is found out here and nowhere else,
- * so a command that comes late or twice, or is wrong, does no harm.
+ * Decides lifecycle expirations. An expiration acts like a delete request that cannot bypass object lock. Only this class determines whether an item is due, so a late, duplicate or incorrect command is harmless.
  */
 final class ExpiryDecider {
     private ExpiryDecider() {}
@@ -80,7 +78,7 @@ final class ExpiryDecider {
                 expire.key(),
                 noncurrent,
                 newer.getLast().modifiedMs(),
-                newer.size() - 1, // the current one is none of them
+                newer.size() - 1, // Excludes the current version.
                 logMs);
     }
 

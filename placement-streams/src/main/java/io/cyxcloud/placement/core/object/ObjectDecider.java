@@ -46,23 +46,22 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides object commands. While a bucket is sealed nothing about its keys is accepted, not even a
- * deletion: only so does a writer that knows the bucket by a stale id learn that it is gone.
- *
- * <p>A command that wrote a key's current version, an object or a delete marker, is answered from
- * its row when it comes again; other commands have no second effect by their nature.
+ * Decides object commands. A fenced bucket rejects every command for its keys, including deletions, because that is the only way for a writer with a stale bucket id to learn that the bucket is gone.
+ * 
+ * <p>A retry of the command that wrote a key's current version (an object or a delete marker) gets its reply from that row. All other commands are naturally idempotent.
  */
 public final class ObjectDecider {
-    /** S3's limit of a key, in UTF-8. */
+    /**
+ * S3's maximum key length in UTF-8 bytes.
+ */
     public static final int KEY_BYTES_MAX = 1_024;
 
     private ObjectDecider() {}
 
     /**
-     * Decides.
-     *
-     * @param logMs the log's time, Unix ms: a sender's clock that is ahead of it ends no retention
-     */
+ * Returns the events and the reply for a command.
+ * @param logMs log time, Unix ms; it prevents a sender's fast clock from ending a retention period early
+ */
     public static Decision<ObjectEvent, ObjectReply> decide(
             ObjectState state, ObjectCommand command, long logMs) {
         return switch (command) {
@@ -105,7 +104,7 @@ public final class ObjectDecider {
         }
         if (state.seal() != null) {
             return rejected(
-                    Rejection.BUCKET_SEALED, "sealed by deletion " + state.seal().deletion());
+                    Rejection.BUCKET_SEALED, "the bucket is fenced by deletion " + state.seal().deletion());
         }
         return switch (command) {
             case CommitObject commit -> commit(state, commit, logMs);
@@ -118,7 +117,9 @@ public final class ObjectDecider {
         };
     }
 
-    /** The reply to a command that wrote this version before. */
+    /**
+ * Returns the reply to a retry of the command that wrote this version.
+ */
     private static ObjectReply repeated(ObjectState state, VersionRow newest) {
         return switch (newest) {
             case ObjectRow row -> ObjectWritten.of(row.version(), state.nameOf(row));
@@ -133,8 +134,7 @@ public final class ObjectDecider {
         if (commit.restoredMs() > 0 && commit.restoredMs() <= erasedMs) {
             return rejected(
                     Rejection.NO_SUCH_VERSION,
-                    "something of the key was erased at %s: nothing from before is restored"
-                            .formatted(Instant.ofEpochMilli(erasedMs)));
+                    "a version of the key was erased at %s, so earlier versions cannot be restored".formatted(Instant.ofEpochMilli(erasedMs)));
         }
         Optional<ObjectRejected> refused =
                 Conditions.violation(state.row(), commit.condition())
@@ -153,7 +153,9 @@ public final class ObjectDecider {
         return Decision.of(written(state, committed), committed);
     }
 
-    /** Whether a new version of this key is the null version. */
+    /**
+ * Returns whether a new version of this key would be the null version.
+ */
     static boolean writesNullVersion(ObjectState state) {
         return state.rules().versioning() != BucketVersioning.ENABLED;
     }

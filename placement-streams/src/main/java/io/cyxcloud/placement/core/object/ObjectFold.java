@@ -34,9 +34,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
- * Folds object events into rows. An upload that is over takes all its parts with it, those outside
- * of the given state included. What a state before has and the state after has not is gone for
- * good.
+ * Folds object events into rows. Completing or aborting an upload removes all of its parts, including those not loaded into the given state. A row that is in the state before an event but not after it is permanently deleted.
  */
 public final class ObjectFold {
     private ObjectFold() {}
@@ -83,7 +81,7 @@ public final class ObjectFold {
                             state.parts());
             case PartCommitted committed -> {
                 if (state.upload() == null) {
-                    throw new IllegalStateException("a part of an upload that is not there");
+                    throw new IllegalStateException("part committed for an unknown upload");
                 }
                 SortedMap<Integer, UploadPart> parts = new TreeMap<>(state.parts());
                 parts.put(committed.part().number(), committed.part());
@@ -134,7 +132,9 @@ public final class ObjectFold {
         return state.withVersions(null, older);
     }
 
-    /** The versions that stay behind a new one. */
+    /**
+ * Returns the versions that remain as noncurrent versions after a new version is written.
+ */
     private static SortedMap<Long, VersionRow> behind(
             ObjectState state, long sequence, boolean asNullVersion) {
         List<VersionRow> stay = new ArrayList<>(state.versions());
@@ -148,7 +148,7 @@ public final class ObjectFold {
     private static ObjectState without(ObjectState state, VersionId gone, long sequence) {
         List<VersionRow> stay = new ArrayList<>(state.versions());
         if (!stay.removeIf(version -> is(version, gone, sequence))) {
-            throw new IllegalStateException("version " + gone + " is not there");
+            throw new IllegalStateException("version " + gone + " does not exist");
         }
         return ordered(state, stay);
     }
@@ -169,7 +169,7 @@ public final class ObjectFold {
                             : version);
         }
         if (!found) {
-            throw new IllegalStateException("version " + changed + " is not there");
+            throw new IllegalStateException("version " + changed + " does not exist");
         }
         return ordered(state, versions);
     }
@@ -178,7 +178,9 @@ public final class ObjectFold {
         return version.sequence() == sequence && version.id().equals(id);
     }
 
-    /** The newest is current if it is an object. */
+    /**
+ * Returns the state with these versions. The newest becomes the current row if it is an object.
+ */
     private static ObjectState ordered(ObjectState state, List<VersionRow> newestFirst) {
         return !newestFirst.isEmpty() && newestFirst.getFirst() instanceof ObjectRow current
                 ? state.withVersions(

@@ -32,23 +32,28 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Derives from object events what the bucket's targets are to be told. */
+/**
+ * Derives S3 event notifications for a bucket's targets from object events.
+ */
 public final class ObjectNews {
-    /** Events of one command have its offset in common. */
+    /**
+ * The events of one command share its offset, so each offset reserves a range of sequencers.
+ */
     private static final int SEQUENCERS_PER_OFFSET = 256;
 
-    /** What happened to which version; the object when one was written. */
+    /**
+ * A change to one version. {@code written} is set only if an object was written.
+ */
     private record News(EventType type, VersionName version, @Nullable ObjectVersion written) {}
 
     private ObjectNews() {}
 
     /**
-     * What follows from the events of one command, in their order.
-     *
-     * @param before the state that the command was decided on
-     * @param offset of the command in its partition
-     * @param timeMs of the partition's log, Unix ms
-     */
+ * Returns the notifications for the events of one command, in event order.
+ * @param before the state on which the command was decided
+ * @param offset the command's offset in its partition
+ * @param timeMs the partition's log time, Unix ms
+ */
     public static List<ObjectNotification> derive(
             ObjectState before,
             ForKey command,
@@ -128,7 +133,7 @@ public final class ObjectNews {
                             EventType.OBJECT_ACL_PUT,
                             name(before, e.sequence(), e.version()),
                             null);
-            case ObjectErased _, // what was still there is deleted by events of its own
+            case ObjectErased _, // Live versions that are erased have their own ObjectDeleted events.
                     ObjectRetained _,
                     ObjectHeld _,
                     UploadStarted _,
@@ -157,7 +162,9 @@ public final class ObjectNews {
         return nullVersion ? new NullVersion() : new ExactVersion(sequence, id);
     }
 
-    /** Of a version that was there before. */
+    /**
+ * Returns the name of a version that existed before the command.
+ */
     private static VersionName name(ObjectState before, long sequence, VersionId id) {
         VersionName exact = new ExactVersion(sequence, id);
         VersionRow version = before.find(exact);

@@ -21,22 +21,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one command is decided on: the rows of its key, of its upload and of its bucket.
- *
- * @param row the key's current version, when that is an object; it is newer than all others
- * @param older by sequence, the newest first: versions of the key behind the current one, and
- *     delete markers. Of many, those that the command can touch: the null version, the one it
- *     names, and the two newest when {@code row} is null or a version is to go; for one that may
- *     expire also the next newer ones, as many as a lifecycle rule can ask for
+ * The state needed to decide one object command: the rows of its key, its upload and its bucket.
+ * @param row the key's current version if that is an object; it is newer than all other versions
+ * @param older noncurrent versions and delete markers by sequence, newest first. If there are many, only those that the command can affect are loaded: the null version, the named version, and the two newest if {@code row} is null or a version is being deleted. For an expiration, the next newer versions are loaded too, up to the number that a lifecycle rule can retain
  * @param upload the upload that the command names
- * @param parts of that upload, by number: those that the command names
- * @param seal of the bucket in this partition
- * @param rules of the bucket in this partition
- * @param lifecycle of the bucket in this partition
- * @param notifications whom the bucket tells of its objects; decides nothing
- * @param past what the key's history says, where the command has to know
- * @param bucketEmpty whether the bucket has neither version nor upload in this partition; of
- *     meaning for a seal only
+ * @param parts the parts of that upload that the command names, by part number
+ * @param seal the bucket's fence in this partition, if any
+ * @param rules the bucket's rules in this partition
+ * @param lifecycle the bucket's lifecycle configuration in this partition
+ * @param notifications the bucket's notification configuration; it does not affect decisions
+ * @param past the key's history, loaded only for commands that need it
+ * @param bucketEmpty whether the bucket has no versions and no uploads in this partition; meaningful only when fencing
  */
 public record ObjectState(
         @Nullable ObjectRow row,
@@ -62,14 +57,18 @@ public record ObjectState(
                     PastVersions.UNKNOWN,
                     true);
 
-    /** Versions in the order in which a state has them. */
+    /**
+ * Returns the versions keyed by sequence, newest first.
+ */
     public static SortedMap<Long, VersionRow> newestFirst(Iterable<? extends VersionRow> rows) {
         SortedMap<Long, VersionRow> ordered = new TreeMap<>(Collections.reverseOrder());
         rows.forEach(row -> ordered.put(row.sequence(), row));
         return ordered;
     }
 
-    /** All versions here, the newest first. */
+    /**
+ * Returns all loaded versions, newest first.
+ */
     public List<VersionRow> versions() {
         List<VersionRow> all = new ArrayList<>(older.size() + 1);
         if (row != null) {
@@ -79,7 +78,9 @@ public record ObjectState(
         return all;
     }
 
-    /** The current version, a delete marker included; null when the key has none. */
+    /**
+ * Returns the current version, which may be a delete marker, or null if the key has no versions.
+ */
     @Nullable VersionRow newest() {
         if (row != null) {
             return row;
@@ -87,7 +88,9 @@ public record ObjectState(
         return older.isEmpty() ? null : older.get(older.firstKey());
     }
 
-    /** The version of this name, if it is here. */
+    /**
+ * Returns the named version, or null if it is not in this state.
+ */
     @Nullable VersionRow find(VersionName name) {
         return switch (name) {
             case NullVersion _ -> find(VersionRow::nullVersion);
@@ -96,14 +99,18 @@ public record ObjectState(
         };
     }
 
-    /** What the next version is numbered. */
+    /**
+ * Returns the sequence number for the next version.
+ */
     long nextSequence() {
         VersionRow newest = newest();
-        // a bucket that was never versioned has one version of a key, in one place
+        // A bucket that was never versioned keeps a key's only version at sequence 0.
         return !rules.isVersioned() ? 0 : newest == null ? 1 : newest.sequence() + 1;
     }
 
-    /** What to call a version of this bucket; null when it was never versioned. */
+    /**
+ * Returns the version's client-visible name, or null if the bucket was never versioned.
+ */
     @Nullable VersionName nameOf(VersionRow version) {
         return rules.isVersioned() ? version.name() : null;
     }

@@ -6,13 +6,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a key's history says, as far as a command has to know it.
- *
- * @param rows what was current once, for a command that erases: a version as often as it was
- *     changed or came back; at most one more than {@link ErasureDecider#ROWS_MAX}
- * @param erased versions that leave the history
- * @param erasedMs when something of the key was erased last, by the log's time, Unix ms, for a
- *     command that restores; 0 for never
+ * The part of a key's history that a command needs.
+ * @param rows formerly current rows, loaded for erasures. A version appears once for each time that it was changed or became current again. Holds at most {@link ErasureDecider#ROWS_MAX} + 1 rows
+ * @param erased the versions to remove from the history
+ * @param erasedMs the log time of the key's latest erasure in Unix ms, or 0 if there was none; loaded for restores
  */
 public record PastVersions(List<ObjectRow> rows, Set<VersionId> erased, long erasedMs) {
     public static final PastVersions UNKNOWN = new PastVersions(List.of(), Set.of(), 0);

@@ -14,30 +14,26 @@ import io.cyxcloud.placement.core.Decision;
 import java.util.List;
 
 /**
- * Rejects the commit of a stream whose lease had run out when the log took the command: its shards
- * may be gone by then. The writer put the lease's end into the manifest and into every placement,
- * and the time is the log's own, so every replay decides the same, whatever is configured.
+ * Rejects the commit of a stream whose lease had expired when the command was appended, because its shards may already be deleted. The writer records the lease end in the manifest and in every placement, and the check uses log time. Every replay therefore decides the same, regardless of configuration.
  */
 public final class StreamLease {
     private StreamLease() {}
 
     /**
-     * The decision, unless it would write a stream too late.
-     *
-     * @param timeMs of the partition's log at the command, Unix ms
-     */
+ * Returns the decision, or a rejection if it would commit a stream whose lease has expired.
+ * @param timeMs the partition's log time at the command, Unix ms
+ */
     public static Decision<ObjectEvent, ObjectReply> guard(
             Decision<ObjectEvent, ObjectReply> decision, ObjectCommand command, long timeMs) {
         if (decision.events().isEmpty()) {
-            return decision; // refused for another reason, or a retry of what was done in time
+            return decision; // Already rejected, or a retry of a commit that arrived in time.
         }
         for (StreamManifest stream : newStreams(command)) {
             if (stream.leaseEndMs() > 0 && timeMs > stream.leaseEndMs()) {
                 return Decision.reply(
                         new ObjectRejected(
                                 Rejection.LEASE_EXPIRED,
-                                "stream %s could be committed until %d, it is %d"
-                                        .formatted(stream.stream(), stream.leaseEndMs(), timeMs),
+                                "the lease of stream %s expired at %d; log time is %d".formatted(stream.stream(), stream.leaseEndMs(), timeMs),
                                 timeMs));
             }
         }
@@ -45,11 +41,9 @@ public final class StreamLease {
     }
 
     /**
-     * The decision, unless it would restore a version from trimmed history, whose shards may be
-     * deleted already. A trim ends such a lease early.
-     *
-     * @param trimmedBeforeMs cutoff of the partition's latest history trim, Unix ms; 0 for none
-     */
+ * Returns the decision, or a rejection if it would restore a version from trimmed history, whose shards may already be deleted. A trim thus ends the lease of a restore early.
+ * @param trimmedBeforeMs the cutoff of the partition's latest history trim in Unix ms, or 0 if there was none
+ */
     public static Decision<ObjectEvent, ObjectReply> guardRestore(
             Decision<ObjectEvent, ObjectReply> decision,
             ObjectCommand command,
@@ -66,7 +60,9 @@ public final class StreamLease {
         return decision;
     }
 
-    /** Streams that were just written; an upload's parts were checked when they came. */
+    /**
+ * Returns the streams that the command adds. The parts of an upload were checked when they were committed.
+ */
     private static List<StreamManifest> newStreams(ObjectCommand command) {
         if (command instanceof CommitObject commit) {
             return streams(commit.version().body());

@@ -37,34 +37,32 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives from object events which streams are needed from now on and which no longer: one event a
- * stream, whatever its chunks.
- *
- * <p>An object that was made of an upload inherits the upload's claim on its parts, so that
- * completing one of 10,000 parts tells nothing but the parts it leaves out.
+ * Derives stream references and releases from object events. Emits one event per stream, regardless of its chunk count.
+ * 
+ * <p>An object created from a multipart upload inherits the upload's references to its parts. Completing an upload of 10,000 parts therefore emits events only for the parts that it omits.
  */
 public final class StreamReferences {
     /**
-     * Where the command stands.
-     *
-     * @param timeMs of the partition's log, Unix ms
-     */
+ * The position of a command in the log.
+ * @param timeMs the partition's log time, Unix ms
+ */
     public record At(int partition, long offset, long timeMs) {}
 
     private StreamReferences() {}
 
-    /** Whether {@link #derive} has to know all parts of the upload. */
+    /**
+ * Returns whether {@link #derive} needs all parts of the upload.
+ */
     public static boolean needsParts(List<ObjectEvent> events) {
         return events.stream()
                 .anyMatch(e -> e instanceof UploadCompleted || e instanceof UploadAborted);
     }
 
     /**
-     * What follows from the events of one command.
-     *
-     * @param before the state that the command was decided on
-     * @param parts all parts of the upload that ends, if one does
-     */
+ * Returns the stream events that follow from the events of one command.
+ * @param before the state on which the command was decided
+ * @param parts all parts of the upload, if the command completes or aborts one
+ */
     public static List<StreamEvent> derive(
             ObjectState before, List<ObjectEvent> events, List<UploadPart> parts, At at) {
         List<StreamEvent> derived = new ArrayList<>();
@@ -111,7 +109,9 @@ public final class StreamReferences {
         return derived;
     }
 
-    /** What a state before has and the state after has not is gone for good. */
+    /**
+ * Releases the streams of versions that are in {@code before} but not in {@code after}.
+ */
     private static void releaseGone(
             ObjectState before, ObjectState after, At at, List<StreamEvent> derived) {
         for (VersionRow version : before.versions()) {
@@ -126,11 +126,13 @@ public final class StreamReferences {
         }
     }
 
-    /** Streams that were kept for reads of the past are among them: they are released again. */
+    /**
+ * Releases the streams of erased versions. Streams that were already released but are retained for as-of reads are released again.
+ */
     private static void releaseErased(
             ObjectState before, ObjectErased erased, At at, List<StreamEvent> derived) {
         Set<VersionId> versions = Set.copyOf(erased.versions());
-        Set<StreamEvent> released = new LinkedHashSet<>(); // history has a version more than once
+        Set<StreamEvent> released = new LinkedHashSet<>(); // The history can contain a version more than once.
         Stream.concat(before.versions().stream(), before.past().rows().stream())
                 .filter(version -> versions.contains(version.id()))
                 .filter(ObjectRow.class::isInstance)

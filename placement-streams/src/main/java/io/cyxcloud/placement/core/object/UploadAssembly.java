@@ -19,14 +19,20 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Makes an object of an upload's parts, by S3's rules. */
+/**
+ * Assembles an object from the parts of a multipart upload, following S3's rules.
+ */
 final class UploadAssembly {
-    /** Every part but the last has at least this. */
+    /**
+ * The minimum size of every part except the last.
+ */
     static final long PART_BYTES_MIN = 5L << 20;
 
     private UploadAssembly() {}
 
-    /** Why these parts do not make an object; empty when they do. */
+    /**
+ * Returns the rejection if the listed parts do not form a valid object.
+ */
     static Optional<ObjectRejected> check(
             Map<Integer, UploadPart> parts, List<PartReference> listed) {
         if (listed.isEmpty() || listed.size() > UploadPart.NUMBER_MAX) {
@@ -58,7 +64,9 @@ final class UploadAssembly {
         return Optional.empty();
     }
 
-    /** The version; the parts have been checked. */
+    /**
+ * Returns the assembled version. The parts must have passed {@link #check}.
+ */
     static ObjectVersion assemble(
             ObjectTemplate template, Map<Integer, UploadPart> parts, CompleteUpload complete) {
         List<UploadPart> chosen =
@@ -83,7 +91,9 @@ final class UploadAssembly {
                         : PartsChecksum.each(template.checksum(), chosen));
     }
 
-    /** Whether the client expects this checksum, or says nothing of it. */
+    /**
+ * Returns whether the version's checksum matches the client's, or the client sent none.
+ */
     static boolean isExpected(
             ObjectTemplate template, CompleteUpload complete, ObjectVersion version) {
         String expected = complete.checksum();
@@ -95,7 +105,9 @@ final class UploadAssembly {
         return rule != null && computed != null && rule.matches(computed, expected);
     }
 
-    /** None either when a part came to an earlier version of this software without one. */
+    /**
+ * Returns the object's checksums. The result is also empty if an earlier release stored a part without a checksum.
+ */
     private static Map<String, String> checksums(
             @Nullable UploadChecksum rule, List<UploadPart> parts) {
         return rule == null
@@ -105,7 +117,9 @@ final class UploadAssembly {
                         .orElse(Map.of());
     }
 
-    /** MD5 of the parts' MD5s, in hex, "-" and their count. */
+    /**
+ * Returns the multipart ETag: the hex MD5 of the parts' MD5s, followed by "-" and the part count.
+ */
     static String etag(List<UploadPart> parts) {
         try {
             MessageDigest md5 = MessageDigest.getInstance("MD5");

@@ -23,13 +23,15 @@ import io.cyxcloud.placement.core.Decision;
 import io.cyxcloud.placement.core.lifecycle.Expirations;
 import java.util.Optional;
 
-/** Decides the commands of multipart uploads. */
+/**
+ * Decides multipart upload commands.
+ */
 final class UploadDecider {
     private UploadDecider() {}
 
     static Decision<ObjectEvent, ObjectReply> start(ObjectState state, StartUpload start) {
         if (state.upload() != null) {
-            return Decision.reply(new ObjectAccepted()); // a retry: upload ids are random
+            return Decision.reply(new ObjectAccepted()); // Upload ids are random, so this is a retry.
         }
         if (start.template().retention() != null || start.template().legalHold()) {
             if (!state.rules().objectLock()) {
@@ -73,7 +75,7 @@ final class UploadDecider {
             return row != null && complete.upload().equals(row.fromUpload())
                     ? Decision.reply(
                             ObjectWritten.of(
-                                    row.version(), state.nameOf(row))) // a repeat by the client
+                                    row.version(), state.nameOf(row))) // The client repeated the request.
                     : noSuchUpload(complete.upload());
         }
         Optional<ObjectRejected> refused =

@@ -34,7 +34,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Decides deletions, and what is done to a version after it was written. */
+/**
+ * Decides deletions and changes to existing versions.
+ */
 final class VersionDecider {
     private VersionDecider() {}
 
@@ -164,7 +166,9 @@ final class VersionDecider {
                                                 retain.atMs())));
     }
 
-    /** Whether a retention that still runs would protect less, and nobody may have it so. */
+    /**
+ * Returns whether the command would weaken an active retention without a valid governance bypass.
+ */
     private static boolean isLoosened(@Nullable Retention now, RetainObject retain, long logMs) {
         Retention wanted = retain.retention();
         if (now == null || now.untilMs() <= Math.min(retain.atMs(), logMs)) {
@@ -207,7 +211,7 @@ final class VersionDecider {
                                 ? Decision.reply(
                                         new ObjectRejected(
                                                 Rejection.PRECONDITION_FAILED,
-                                                "another version was written meanwhile"))
+                                                "another version was written concurrently"))
                                 : Objects.equals(row.version().acl(), set.acl())
                                         ? accepted(state, row)
                                         : accepted(

@@ -8,11 +8,15 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Nodes by datacenter and rack, each in the order of their names, with what they hold. */
+/**
+ * Nodes grouped by datacenter and rack, with the capacity of each group. Datacenters and racks are sorted by name.
+ */
 record NodeTree(List<Datacenter> datacenters) {
     record Datacenter(String name, double capacityBytes, int size, List<Rack> racks) {}
 
-    /** {@code name} includes the datacenter: racks of one name in two are two. */
+    /**
+ * A rack. {@code name} includes the datacenter, so equally named racks in different datacenters are distinct.
+ */
     record Rack(String name, double capacityBytes, List<NodeInfo> nodes) {}
 
     static NodeTree of(List<NodeInfo> nodes) {
@@ -22,7 +26,9 @@ record NodeTree(List<Datacenter> datacenters) {
                         .toList());
     }
 
-    /** Of it what is in datacenters that the class may use. */
+    /**
+ * Returns the subtree of the datacenters that the storage class allows.
+ */
     NodeTree allowedBy(StorageClass rules) {
         return rules.datacenters().isEmpty()
                 ? this

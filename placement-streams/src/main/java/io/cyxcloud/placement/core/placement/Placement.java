@@ -20,18 +20,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Capacity-weighted rendezvous hashing under the rules of a storage class: a function of cluster
- * map, chunk and rules alone. Immutable: the map, sorted for the purpose.
- *
- * <p>Shards are dealt out in three steps, each by {@link WeightedDraw}: how many each datacenter
- * gets (by capacity, up to its limit), how many of these each of its racks gets (as evenly as they
- * go, so racks are distinct first; what is left over by capacity), and which nodes of the rack.
- * Dealing level by level keeps shares proportional to capacity under the limits; taking the best k
- * + m of one flat ranking and skipping those past a limit would not.
- *
- * <p>First only nodes that take shards are dealt to. When they are fewer than k + m, the rest goes
- * to the other members: the writer does not push there, but the target is whole, and repair knows
- * what is missing.
+ * Chooses the nodes for a chunk by capacity-weighted rendezvous hashing, subject to the rules of a storage class. The result depends only on the cluster map, the chunk and the class. Immutable.
+ * 
+ * <p>Shards are distributed in three steps, each using {@link WeightedDraw}. Datacenters get shards by capacity, up to their limit. Within a datacenter, racks get shards as evenly as possible, and the remainder goes by capacity. Finally, nodes are drawn within each rack. Distributing level by level keeps the shares proportional to capacity under the limits. Taking the best k + m of one flat ranking and skipping nodes over a limit would not.
+ * 
+ * <p>Nodes that accept shards are used first. If there are fewer than k + m, the other members fill the remaining slots. The writer does not push to those, but the placement is complete, so repair knows which shards are missing.
  */
 public final class Placement {
     private final long epoch;
@@ -64,8 +57,7 @@ public final class Placement {
         long datacenterCount = datacenters.stream().filter(rules::allows).count();
         if (datacenterCount < rules.datacentersMin()) {
             return new TooFewNodes(
-                    "%s needs %d datacenters, there are %d"
-                            .formatted(rules.label(), rules.datacentersMin(), datacenterCount));
+                    "%s needs %d datacenters, there are %d".formatted(rules.label(), rules.datacentersMin(), datacenterCount));
         }
         int limit = rules.perDatacenterMax(datacenters);
         Map<String, Integer> used = new HashMap<>();
@@ -73,17 +65,14 @@ public final class Placement {
         chosen.addAll(deal(others, chunk, total - chosen.size(), limit, used));
         if (chosen.size() < total) {
             return new TooFewNodes(
-                    "%s needs %d nodes: the %d members have room for %d"
-                            .formatted(
-                                    rules.label(),
-                                    total,
-                                    takers.size() + others.size(),
-                                    chosen.size()));
+                    "%s needs %d nodes: the %d members can hold only %d shards of a chunk".formatted(rules.label(), total, takers.size() + others.size(), chosen.size()));
         }
         return new Chosen(epoch, chosen, alternates(chunk, rules, chosen, limit, used));
     }
 
-    /** Up to {@code count} of the nodes, the best ranked first; counted in {@code used}. */
+    /**
+ * Returns up to {@code count} nodes, best ranked first, and adds them to the per-datacenter counts in {@code used}.
+ */
     private static List<NodeInfo> deal(
             NodeTree tree, ChunkId chunk, int count, int limit, Map<String, Integer> used) {
         if (count == 0 || tree.datacenters().isEmpty()) {
@@ -129,9 +118,11 @@ public final class Placement {
         }
     }
 
-    /** As even as the racks' sizes allow; who gets one more goes by capacity. */
+    /**
+ * Returns the shard count per rack, as even as rack sizes allow. The remainder is drawn by capacity.
+ */
     private static Map<String, Integer> rackQuotas(List<Rack> racks, ChunkId chunk, int count) {
-        int level = 0; // every rack gets this many, or all it has
+        int level = 0; // Every rack gets this many shards, or one per node if it is smaller.
         while (filled(racks, level + 1) <= count
                 && filled(racks, level) < filled(racks, level + 1)) {
             level++;
@@ -170,7 +161,7 @@ public final class Placement {
         List<NodeInfo> left = new ArrayList<>(healthy);
         left.removeIf(n -> taken.contains(n) || !rules.allows(n.location().datacenter()));
         List<NodeInfo> ranked = new ArrayList<>(ranked(left, chunk));
-        ranked.sort( // stable
+        ranked.sort( // The sort is stable, so the ranking is preserved within each group.
                 Comparator.comparing(
                         n -> used.getOrDefault(n.location().datacenter(), 0) >= limit));
         return ranked;

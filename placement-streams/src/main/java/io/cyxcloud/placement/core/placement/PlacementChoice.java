@@ -3,16 +3,15 @@ package io.cyxcloud.placement.core.placement;
 import io.cyxcloud.events.value.NodeInfo;
 import java.util.List;
 
-/** Where a chunk's shards go, or why they cannot go anywhere. */
+/**
+ * The nodes chosen for a chunk's shards, or the reason why the chunk cannot be placed.
+ */
 public sealed interface PlacementChoice {
     /**
-     * The nodes.
-     *
-     * @param nodes node of shard i at i; k + m, distinct; those that take shards come first
-     * @param alternates further nodes that take shards, in the order to try them; those in
-     *     datacenters with room for one more come first, the others may only replace a node of
-     *     their own datacenter
-     */
+ * A successful placement.
+ * @param nodes k + m distinct nodes, indexed by shard; nodes that accept shards come first
+ * @param alternates further nodes that accept shards, in the order to try them. Nodes in datacenters below their shard limit come first; the others may only replace a node in their own datacenter
+ */
     record Chosen(long mapEpoch, List<NodeInfo> nodes, List<NodeInfo> alternates)
             implements PlacementChoice {
         public Chosen {
@@ -21,6 +20,8 @@ public sealed interface PlacementChoice {
         }
     }
 
-    /** The members, within the rules of the storage class, are fewer than k + m. */
+    /**
+ * Fewer than k + m members are eligible under the rules of the storage class.
+ */
     record TooFewNodes(String detail) implements PlacementChoice {}
 }

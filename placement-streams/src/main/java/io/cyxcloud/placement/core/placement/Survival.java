@@ -10,15 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What every chunk of a storage class survives in a cluster, at the worst that its placement rules
- * allow: computed from the map, never assumed. Of chunks whose shards are all there.
- *
- * @param nodes any so many nodes may be lost; 0 also when the class cannot be placed
- * @param racks any so many racks
- * @param datacenters any so many datacenters
- * @param rackShardsMax the most shards of a chunk in one rack
- * @param datacenterShardsMax the most shards of a chunk in one datacenter
- * @param refusal why the class cannot be placed; empty when it can
+ * The failures that a fully redundant chunk of a storage class tolerates under the worst placement that the rules allow. It is computed from the cluster map.
+ * @param nodes the number of arbitrary nodes that may be lost; 0 if the class cannot be placed
+ * @param racks the number of arbitrary racks that may be lost
+ * @param datacenters the number of arbitrary datacenters that may be lost
+ * @param rackShardsMax the maximum number of a chunk's shards in one rack
+ * @param datacenterShardsMax the maximum number of a chunk's shards in one datacenter
+ * @param refusal why the class cannot be placed; empty if it can
  */
 public record Survival(
         int nodes,
@@ -27,7 +25,9 @@ public record Survival(
         int rackShardsMax,
         int datacenterShardsMax,
         String refusal) {
-    /** What a class survives on all members of a map, whether they answer at the moment or not. */
+    /**
+ * Computes the fault tolerance of a class over all members, including those that are currently unavailable.
+ */
     public static Survival of(ClusterMap map, StorageClass rules) {
         List<NodeInfo> members =
                 map.nodes().stream()
@@ -55,8 +55,7 @@ public record Survival(
         }
         if (room < total) {
             return refused(
-                    "%s needs %d nodes: the %d members have room for %d"
-                            .formatted(rules.label(), total, members.size(), room));
+                    "%s needs %d nodes: the %d members can hold only %d shards of a chunk".formatted(rules.label(), total, members.size(), room));
         }
         int losses = rules.scheme().family().lossesSurvived();
         return new Survival(
@@ -72,7 +71,9 @@ public record Survival(
         return new Survival(0, 0, 0, 0, 0, why);
     }
 
-    /** The most that each rack gets when so many shards are dealt as evenly as racks allow. */
+    /**
+ * Returns the maximum shard count of each rack when {@code shards} shards are spread as evenly as possible.
+ */
     private static List<Integer> inRacks(Datacenter datacenter, int shards) {
         List<Integer> sizes = datacenter.racks().stream().map(Rack::nodes).map(List::size).toList();
         int level = 0;
@@ -87,7 +88,9 @@ public record Survival(
         return sizes.stream().mapToInt(size -> Math.min(size, level)).sum();
     }
 
-    /** How many of the fullest may go before more than {@code losses} of the shards are gone. */
+    /**
+ * Returns how many of the fullest failure domains can fail without losing more than {@code losses} shards.
+ */
     private static int count(List<Integer> most, int losses, int total) {
         List<Integer> fullest = most.stream().sorted((a, b) -> b - a).toList();
         int lost = 0;

@@ -9,22 +9,14 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Draws a fixed number of things for a chunk, each in proportion to its weight, by hashing: the
- * same arguments give the same draw, and a change of one weight moves few draws.
- *
- * <p>Every share has an expected count: proportional to weight, raised to its least and cut at its
- * most, what is cut being spread over the others. The whole part is given outright; the fractions p
- * are drawn by rank, with u the hash of (chunk, name) in (0, 1):
- *
- * <ul>
- *   <li>one of all: the smallest -ln(1-u)/p, which is plain weighted rendezvous and exact;
- *   <li>all but one: the same for who is left out, exact as well;
- *   <li>else Pareto sampling (Rosén 1997), the smallest u/(1-u) * (1-p)/p: within some 5 % for a
- *       handful, and soon much closer. Plain weighted rendezvous gives large nodes too little here.
- * </ul>
+ * Deterministic weighted sampling by hashing. Draws a fixed number of items for a chunk, each in proportion to its weight. The same arguments give the same result, and changing one weight changes few results.
+ * 
+ * <p>Each share has an expected count that is proportional to its weight and clamped to its bounds, with the excess spread over the other shares. The integer part is assigned directly. The fractions p are drawn by rank, where u is the hash of (chunk, name) in (0, 1): <ul> <li>To draw one, the smallest -ln(1-u)/p wins. This is plain weighted rendezvous hashing and is exact. <li>To draw all but one, the same method picks the one to omit. This is also exact. <li>Otherwise, Pareto sampling (Rosén 1997) picks the smallest u/(1-u) * (1-p)/p. The error is about 5% for a handful of items and falls quickly with more. Plain weighted rendezvous hashing would underweight large nodes here. </ul>
  */
 final class WeightedDraw {
-    /** A thing to draw, between {@code least} and {@code most} times. */
+    /**
+ * An item that is drawn between {@code countMin} and {@code countMax} times.
+ */
     record Share(String name, double weight, int least, int most) {
         boolean allows(double times) {
             return least <= times && times <= most;
@@ -35,7 +27,9 @@ final class WeightedDraw {
 
     private WeightedDraw() {}
 
-    /** How often each is drawn; the counts add up to {@code count}, or to all that there is. */
+    /**
+ * Returns how often each share is drawn. The counts add up to {@code count}, or to the sum of the maximums if that is smaller.
+ */
     static Map<String, Integer> draw(List<Share> shares, ChunkId chunk, int count) {
         int most = shares.stream().mapToInt(Share::most).sum();
         double[] expected = expected(shares, Math.min(count, most));
@@ -60,7 +54,9 @@ final class WeightedDraw {
         return counts;
     }
 
-    /** Water-filling: c * weight, between least and most, with c such that they add up. */
+    /**
+ * Computes expected counts by water-filling: c * weight, clamped to each share's bounds, with c chosen so that the sum is {@code count}.
+ */
     private static double[] expected(List<Share> shares, int count) {
         double plain = count / shares.stream().mapToDouble(Share::weight).sum();
         if (shares.stream().allMatch(share -> share.allows(plain * share.weight()))) {
@@ -95,7 +91,9 @@ final class WeightedDraw {
         return Math.clamp(scale * weight, share.least(), share.most());
     }
 
-    /** The hash of chunk and name as a number in (0, 1). */
+    /**
+ * Returns the hash of the chunk and the name as a number in (0, 1).
+ */
     static double uniform(ChunkId chunk, String name) {
         long hash = mix(chunk.stream().value().getMostSignificantBits());
         hash = mix(hash ^ chunk.stream().value().getLeastSignificantBits());

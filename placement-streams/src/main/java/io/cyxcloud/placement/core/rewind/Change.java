@@ -2,11 +2,15 @@ package io.cyxcloud.placement.core.rewind;
 
 import io.cyxcloud.events.query.ListedObject;
 
-/** A key that is not what it was: what a listing showed of it then, and shows now. */
+/**
+ * The difference between a key's entries in a past listing and in the current listing.
+ */
 public sealed interface Change {
     String key();
 
-    /** There was an object, and there is none. */
+    /**
+ * The object existed at the past time and no longer does.
+ */
     record Gone(ListedObject then) implements Change {
         @Override
         public String key() {
@@ -14,7 +18,9 @@ public sealed interface Change {
         }
     }
 
-    /** The object was written since: whether it is the same again, a listing does not say. */
+    /**
+ * The object has been written since. A listing does not show whether its content differs.
+ */
     record Written(ListedObject then, ListedObject now) implements Change {
         @Override
         public String key() {
@@ -22,7 +28,9 @@ public sealed interface Change {
         }
     }
 
-    /** There was none, and there is an object. */
+    /**
+ * The object did not exist at the past time and does now.
+ */
     record Added(ListedObject now) implements Change {
         @Override
         public String key() {

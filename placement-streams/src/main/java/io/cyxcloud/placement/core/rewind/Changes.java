@@ -7,9 +7,7 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What lies between two listings of a bucket, in the order of keys: a merge that reads both once
- * and keeps an entry of each. An object that is as it is since then or longer is no change. For one
- * thread.
+ * Iterates over the differences between two listings of a bucket in key order. The merge reads each listing once and buffers one entry of each. An object that has been current since the past time is not a change. Not thread-safe.
  */
 public final class Changes implements Iterator<Change> {
     private final Iterator<ListedObject> past;
@@ -21,12 +19,11 @@ public final class Changes implements Iterator<Change> {
     private long lookedAt;
 
     /**
-     * Begins.
-     *
-     * @param past what there was, ordered by key
-     * @param present what there is, ordered by key
-     * @param timeMs the time of the past, by the log, Unix ms
-     */
+ * Starts the comparison.
+ * @param past the past listing, sorted by key
+ * @param present the current listing, sorted by key
+ * @param timeMs the log time of the past listing, Unix ms
+ */
     public Changes(Iterator<ListedObject> past, Iterator<ListedObject> present, long timeMs) {
         this.past = past;
         this.present = present;
@@ -35,7 +32,9 @@ public final class Changes implements Iterator<Change> {
         this.now = after(present);
     }
 
-    /** Keys passed so far, changed or not. */
+    /**
+ * Returns the number of keys compared so far, changed or not.
+ */
     public long lookedAt() {
         return lookedAt;
     }
@@ -59,7 +58,9 @@ public final class Changes implements Iterator<Change> {
         return change;
     }
 
-    /** Passes one key. */
+    /**
+ * Consumes one key and returns its change, or null if it is unchanged.
+ */
     private @Nullable Change step() {
         ListedObject was = then;
         ListedObject is = now;

@@ -8,13 +8,14 @@ import io.cyxcloud.events.value.VersionId;
 import java.util.Objects;
 
 /**
- * A new version with the bytes of a past one, which are not copied: it refers to the same streams,
- * or carries the same sealed bytes.
+ * Creates a new version from a past one without copying data. The new version references the same streams or carries the same inline ciphertext.
  */
 public final class Restoration {
     private Restoration() {}
 
-    /** Whether they are the same to whoever reads them, but for when they were written. */
+    /**
+ * Returns whether two versions look the same to a reader, apart from their modification times.
+ */
     public static boolean isSame(ObjectVersion then, ObjectVersion now) {
         return then.sizeBytes() == now.sizeBytes()
                 && then.etag().equals(now.etag())
@@ -27,13 +28,10 @@ public final class Restoration {
     }
 
     /**
-     * The new version: with headers, metadata and tags, without retention and hold, as a copy is.
-     * It has the owner that it had; what was granted to others then may have been taken back since.
-     *
-     * @param nowMs Unix ms
-     * @param untilMs the log's time up to which the streams are kept for sure, Unix ms: a commit
-     *     that the log takes later is rejected
-     */
+ * Returns the new version. Like a copy, it keeps headers, metadata and tags, and drops retention and legal hold. It keeps its owner but no other grants, because those may have been revoked since.
+ * @param nowMs the modification time, Unix ms
+ * @param untilMs the log time until which the streams are guaranteed to exist, Unix ms; a commit appended later is rejected
+ */
     public static ObjectVersion of(ObjectVersion then, VersionId id, long nowMs, long untilMs) {
         return new ObjectVersion(
                 id,

@@ -32,7 +32,9 @@ public record PartitionClock(long timeMs, ClockRow row) {
      */
     public static final long STEP_MS_MAX = 3_600_000;
 
-    /** Bounds the row. As-of reads of times within an older jump are not translated. */
+    /**
+ * Bounds the size of the stored row. As-of times within older jumps are not translated.
+ */
     static final int JUMPS_MAX = 64;
 
     /** The year 10000. Capping timestamps keeps sums of times from overflowing. */
@@ -170,7 +172,9 @@ public record PartitionClock(long timeMs, ClockRow row) {
         return new ClockRow(offsetMs, sinceMs, row.shiftMs(), row.jumps());
     }
 
-    /** Coarse, so that all partitions raise the same message. */
+    /**
+ * Formats a duration coarsely, so that all partitions raise the same message.
+ */
     private static String rounded(long durationMs) {
         long hours = Math.round(durationMs / 3_600_000.0);
         return hours >= 48 ? Math.round(hours / 24.0) + " days" : hours + " h";

@@ -7,12 +7,9 @@ import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.StartUpload;
 
 /**
- * Corrects the time in a command whose sender's clock is far behind.
- *
- * <p>Lifecycles and default retention count from the time at which a gateway says it wrote a
- * version, a delete marker or an upload. A gateway whose clock is a year behind would write
- * versions that expire at once and whose retention has already ended. A clock that is ahead only
- * keeps data longer, so it is not corrected.
+ * Corrects the timestamp in a command whose sender's clock is far behind.
+ * 
+ * <p>Lifecycle rules and default retention count from the gateway's timestamp on a version, delete marker or upload. A gateway whose clock is a year behind would write versions that expire immediately and whose retention has already ended. A clock that is ahead only keeps data longer, so it is not corrected.
  */
 public final class SenderTime {
     private SenderTime() {}

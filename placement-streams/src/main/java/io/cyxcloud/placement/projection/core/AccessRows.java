@@ -2,7 +2,9 @@ package io.cyxcloud.placement.projection.core;
 
 import io.cyxcloud.events.access.AccessRecord;
 
-/** Requests to gateways, one row each. */
+/**
+ * Projects the access log, one row per gateway request.
+ */
 final class AccessRows {
     private AccessRows() {}
 

@@ -18,7 +18,9 @@ import io.cyxcloud.events.identity.IdentityEvent.UserCreated;
 import io.cyxcloud.events.identity.IdentityEvent.UserDeleted;
 import io.cyxcloud.events.identity.IdentityEvent.UserQuotaSet;
 
-/** Buckets and the users who own them; both keep their rows when they are deleted. */
+/**
+ * Projects buckets and users. Deleted buckets and users keep their rows.
+ */
 final class BucketRows {
     private BucketRows() {}
 

@@ -5,11 +5,15 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.placement.projection.core.Column.Cell;
 import java.util.stream.Stream;
 
-/** Cells that rows of several tables have in common. */
+/**
+ * Builds the cells that the rows of several tables share.
+ */
 final class Cells {
     private Cells() {}
 
-    /** A fact about a shard, with its place in the log. */
+    /**
+ * Returns the cells of a shard event: the shard's id, the record's position and {@code more}.
+ */
     static Cell[] of(ShardId shard, RecordAt at, Cell... more) {
         return of(
                 shard,

@@ -6,20 +6,29 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What becomes of a row.
- *
- * @param values by column, without the key
+ * The change to one row.
+ * @param values the new values by column, excluding the key
  */
 public record Change(Kind kind, Map<Column<?>, @Nullable Object> values) {
-    /** How the values meet the row that there is, or is not. */
+    /**
+ * How the values are applied to the row, which may not exist.
+ */
     public enum Kind {
-        /** The row is these values and nothing else. */
+        /**
+ * Replaces the entire row.
+ */
         PUT,
-        /** The row has these values; it is made where there is none. */
+        /**
+ * Sets the given columns, and inserts the row if it does not exist.
+ */
         MERGE,
-        /** The row has these values, where there is one. */
+        /**
+ * Sets the given columns if the row exists.
+ */
         UPDATE,
-        /** There is no row. */
+        /**
+ * Deletes the row.
+ */
         DELETE
     }
 
@@ -29,7 +38,9 @@ public record Change(Kind kind, Map<Column<?>, @Nullable Object> values) {
         values = Collections.unmodifiableMap(new HashMap<>(values));
     }
 
-    /** The one change that does what this one and then {@code later} do. */
+    /**
+ * Returns the single change that is equivalent to this change followed by {@code later}.
+ */
     Change then(Change later) {
         return switch (later.kind) {
             case PUT, DELETE -> later;
@@ -40,7 +51,7 @@ public record Change(Kind kind, Map<Column<?>, @Nullable Object> values) {
                         case DELETE -> new Change(Kind.PUT, later.values);
                         case UPDATE ->
                                 throw new IllegalStateException(
-                                        "a table's rows are updated or merged, not both");
+                                        "a table's rows must be either updated or merged, not both");
                     };
         };
     }

@@ -7,8 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What a batch of events does to the tables, in as few changes as that takes: however the log is
- * cut into batches, the tables come out the same. For one thread.
+ * The coalesced row changes of a batch of events. The resulting tables do not depend on how the log is split into batches. Not thread-safe.
  */
 public final class Changes {
     private final Map<Table, TableChanges> tables = new LinkedHashMap<>();
@@ -17,17 +16,23 @@ public final class Changes {
         return tables.values();
     }
 
-    /** The row is these values; columns that are not named are null. */
+    /**
+ * Replaces a row. Columns that are not given become null.
+ */
     void put(Table table, Cell... cells) {
         of(table).add(Kind.PUT, cells);
     }
 
-    /** The row has these values, whatever else it has: for rows that several topics write to. */
+    /**
+ * Upserts the given columns and keeps the others. Use it for rows that several topics write to.
+ */
     void merge(Table table, Cell... cells) {
         of(table).add(Kind.MERGE, cells);
     }
 
-    /** The row has these values, if there is one. */
+    /**
+ * Sets the given columns if the row exists.
+ */
     void update(Table table, Cell... cells) {
         of(table).add(Kind.UPDATE, cells);
     }
@@ -37,10 +42,9 @@ public final class Changes {
     }
 
     /**
-     * Deletes all rows with these values. Rows that were merged are not looked at.
-     *
-     * @param cells the first is of the first column of the table's key
-     */
+ * Deletes all rows that match the cells. Rows merged in this batch are not considered.
+ * @param cells the values to match; the first must be for the first column of the table's key
+ */
     void clear(Table table, Cell... cells) {
         of(table).clear(cells);
     }

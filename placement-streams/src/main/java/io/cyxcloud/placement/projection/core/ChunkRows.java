@@ -23,9 +23,7 @@ import io.cyxcloud.placement.projection.core.Column.Cell;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chunks and their shards. The topics have no order between them: of a chunk's row placements write
- * one half and chunk events the other, and shards have rows of their own, which shard events alone
- * write.
+ * Projects chunks and shards. The topics are not ordered relative to each other, so placements and chunk events write disjoint columns of a chunk's row. Shards have their own rows, which only shard events write.
  */
 final class ChunkRows {
     private ChunkRows() {}
@@ -43,7 +41,7 @@ final class ChunkRows {
                                     Tables.SIZE_BYTES.is((long) placed.lengthBytes()),
                                     Tables.SHARD_SIZE_BYTES.is((long) placed.shardSizeBytes()),
                                     Tables.PLACED_AT.is(placed.placedMs())));
-            case StreamAbandoned _ -> {} // ChunkReleased follows for each of its chunks
+            case StreamAbandoned _ -> {} // ChunkReleased follows for each of the stream's chunks.
             case ShardRedirected redirected ->
                     out.put(
                             Tables.SHARD_MOVES,
@@ -80,7 +78,7 @@ final class ChunkRows {
             case ShardCorrupt corrupt ->
                     lost(event, "corrupt", corrupt.reporter(), corrupt.detail(), at, out);
             case ShardDeleted _ -> gone(event, out);
-            case ShardRetired _ -> {} // it is there until the node says that it is deleted
+            case ShardRetired _ -> {} // The row stays until the node reports ShardDeleted.
         }
     }
 
@@ -101,7 +99,9 @@ final class ChunkRows {
         out.merge(Tables.CHUNKS, Cells.of(event.chunk(), half));
     }
 
-    /** Without shards that leave: those are told afterwards. */
+    /**
+ * Returns the health columns. The count of draining shards is reset, because a separate event follows if there are any.
+ */
     private static Cell[] health(
             String health, @Nullable Integer left, @Nullable Integer missing, RecordAt at) {
         return new Cell[] {

@@ -5,16 +5,22 @@ import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** A column of a table; {@code T} is what its values are here. */
+/**
+ * A table column whose Java value type is {@code T}.
+ */
 public record Column<T>(String name, Type type) {
-    /** What its values are in the database. */
+    /**
+ * The column's database type.
+ */
     public enum Type {
         UUID,
         INTEGER,
         BIGINT,
         TEXT,
         BOOLEAN,
-        /** Unix ms here, {@code timestamptz} there. */
+        /**
+ * A {@code timestamptz}, given in Unix ms.
+ */
         TIME,
         /** {@code uuid[]}. */
         UUIDS,
@@ -22,7 +28,9 @@ public record Column<T>(String name, Type type) {
         PAIRS
     }
 
-    /** A column and its value in some row. */
+    /**
+ * A column and its value in one row.
+ */
     public record Cell(Column<?> column, @Nullable Object value) {}
 
     public Cell is(@Nullable T value) {

@@ -22,7 +22,9 @@ import io.cyxcloud.events.value.NodeOrder;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes: the cluster map says what they are, heartbeats how full, node events what happened. */
+/**
+ * Projects nodes. The cluster map supplies their attributes, heartbeats their usage, and node events their history.
+ */
 final class NodeRows {
     private NodeRows() {}
 

@@ -34,7 +34,9 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Versions of objects, and uploads that go on. What is deleted has no row. */
+/**
+ * Projects object versions and incomplete multipart uploads. Deleted versions have no row.
+ */
 final class ObjectRows {
     private ObjectRows() {}
 
@@ -130,7 +132,9 @@ final class ObjectRows {
                 Tables.MODIFIED_AT.is(event.atMs()));
     }
 
-    /** A key has one null version; in a bucket that was never versioned it keeps its number, 0. */
+    /**
+ * Deletes the key's previous null version, since a key has only one. In a never-versioned bucket its sequence is always 0, so the new row overwrites it.
+ */
     private static void replaceNull(
             BucketId bucket, String key, long sequence, boolean nullVersion, Changes out) {
         if (nullVersion && sequence > 0) {

@@ -1,8 +1,7 @@
 package io.cyxcloud.placement.projection.core;
 
 /**
- * Where a record is in its topic.
- *
- * @param timeMs its timestamp, Unix ms
+ * The position of a record in its topic.
+ * @param timeMs the record's timestamp, Unix ms
  */
 public record RecordAt(int partition, long offset, long timeMs) {}

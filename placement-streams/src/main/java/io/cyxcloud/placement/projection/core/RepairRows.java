@@ -10,7 +10,9 @@ import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.placement.projection.core.Column.Cell;
 
-/** What was ordered to be rebuilt or copied, and how that ended. */
+/**
+ * Projects repair commands and their outcomes.
+ */
 final class RepairRows {
     private RepairRows() {}
 

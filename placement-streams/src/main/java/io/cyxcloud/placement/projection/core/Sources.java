@@ -4,16 +4,24 @@ import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import java.util.List;
 
-/** The topics that the tables are made of. One that is added is read from its beginning. */
+/**
+ * The topics from which the tables are built. A newly added topic is read from its beginning.
+ */
 public final class Sources {
-    /** Says what an event does to the tables. */
+    /**
+ * Translates an event into row changes.
+ */
     public interface Writer<T> {
         void write(T event, RecordAt at, Changes out);
     }
 
-    /** A topic and what its events do. */
+    /**
+ * A topic and the writer for its events.
+ */
     public record Source<T>(Topic<T> topic, Writer<T> writer) {
-        /** Takes a value that was decoded as one of the topic's. */
+        /**
+ * Writes an event, which must be of the topic's value type.
+ */
         public void write(Object event, RecordAt at, Changes out) {
             writer.write(topic.valueType().cast(event), at, out);
         }

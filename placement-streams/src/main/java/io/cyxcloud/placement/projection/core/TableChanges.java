@@ -15,14 +15,15 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a batch of events does to one table: first every clearing, then one change a row. That is
- * the same as doing all that the events say in their order.
+ * The changes of a batch to one table: bulk deletes, followed by at most one change per row. Applying them is equivalent to applying the events in order.
  */
 public final class TableChanges {
     private final Table table;
     private final Set<List<Cell>> clearings = new LinkedHashSet<>();
 
-    /** By the first column of the key, which clearings name, and then by the key. */
+    /**
+ * Indexed by the first key column, which bulk deletes match on, and then by the full key.
+ */
     private final Map<Object, Map<List<Object>, Change>> rows = new LinkedHashMap<>();
 
     TableChanges(Table table) {
@@ -33,12 +34,16 @@ public final class TableChanges {
         return table;
     }
 
-    /** Rows that there were before the batch and that are gone: those with all of these values. */
+    /**
+ * Returns the bulk deletes. Each removes the pre-existing rows that match all of its cells.
+ */
     public Collection<List<Cell>> clearings() {
         return clearings;
     }
 
-    /** Hands out each row's key, in order of the key's columns, and what becomes of it. */
+    /**
+ * Passes each row's key, in key column order, and its change to the consumer.
+ */
     public void forEach(BiConsumer<List<Object>, Change> consumer) {
         rows.values().forEach(group -> group.forEach(consumer));
     }
@@ -52,13 +57,15 @@ public final class TableChanges {
                 table.key().stream()
                         .map(column ->
                                 Objects.requireNonNull(
-                                        values.remove(column), () -> table + " by " + column))
+                                        values.remove(column), () -> table + " lacks a value for key column " + column))
                         .toList();
         rows.computeIfAbsent(key.getFirst(), _ -> new LinkedHashMap<>())
                 .merge(key, new Change(kind, values), Change::then);
     }
 
-    /** The first cell is of the key's first column. */
+    /**
+ * Adds a bulk delete. The first cell must be for the first key column.
+ */
     void clear(Cell... cells) {
         clearings.add(List.of(cells));
         Map<List<Object>, Change> group = rows.get(Objects.requireNonNull(cells[0].value()));

@@ -5,9 +5,13 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** The tables as the migrations make them; what each column means is said there. */
+/**
+ * The tables that the migrations create. The migration scripts document each column.
+ */
 public final class Tables {
-    /** Of facts that are kept one by one: where their records are in the log. */
+    /**
+ * The log position of the source record, in tables with one row per record.
+ */
     static final Column<Integer> LOG_PARTITION = Column.integer("log_partition");
 
     static final Column<Long> LOG_OFFSET = Column.bigint("log_offset");
@@ -266,7 +270,9 @@ public final class Tables {
         return new Table(name, key, Stream.concat(key.stream(), Stream.of(others)).toList());
     }
 
-    /** One row a record of the log. */
+    /**
+ * Returns a table with one row per log record.
+ */
     private static Table facts(String name, Column<?>... others) {
         return table(
                 name,

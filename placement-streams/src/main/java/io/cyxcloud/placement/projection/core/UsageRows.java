@@ -6,7 +6,9 @@ import io.cyxcloud.events.usage.UsageEvent.DayClosed;
 import io.cyxcloud.events.usage.UsageEvent.UsageStated;
 import java.util.Locale;
 
-/** Statements line by line, and what closed each day; a view says which of them hold. */
+/**
+ * Projects the lines of usage statements and the events that close each day. A database view selects the statements that are in effect.
+ */
 final class UsageRows {
     private UsageRows() {}
 

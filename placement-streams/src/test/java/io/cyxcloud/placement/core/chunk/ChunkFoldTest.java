@@ -109,7 +109,9 @@ class ChunkFoldTest {
         assertThat(when(stored(2, 7))).containsExactly(new ChunkComplete(CHUNK));
     }
 
-    /** Of sixteen in two groups, shards 0-5 and 12 being the first: it matters which are left. */
+    /**
+ * The 16 shards form two groups, the first being 0-5 and 12. Decodability depends on which shards are available.
+ */
     @Test
     void aCodeWithLocalGroupsIsLostWhenItsShardsDoNotGiveTheOthers() {
         List<NodeId> nodes = IntStream.range(0, 16).mapToObj(ChunkFoldTest::node).toList();
@@ -176,7 +178,7 @@ class ChunkFoldTest {
         givenComplete();
         assertThat(whenDown(7, 8)).as("others").isEmpty();
         assertThat(whenDown(2)).containsExactly(new ChunkDegraded(CHUNK, List.of(2), 5));
-        assertThat(whenDown(2, 9)).as("the same").isEmpty();
+        assertThat(whenDown(2, 9)).as("unchanged").isEmpty();
         assertThat(whenDown(0, 2, 4))
                 .containsExactly(
                         new ChunkDegraded(CHUNK, List.of(0, 2, 4), 3), new ChunkLost(CHUNK, 3));
@@ -192,7 +194,7 @@ class ChunkFoldTest {
         givenComplete();
         var _ = whenDown(1);
         assertThat(when(missing(3, 3))).containsExactly(new ChunkDegraded(CHUNK, List.of(1, 3), 4));
-        assertThat(when(missing(1, 1))).as("down and gone").isEmpty();
+        assertThat(when(missing(1, 1))).as("already missing because the node is down").isEmpty();
         assertThat(when(stored(3, 8))).containsExactly(new ChunkDegraded(CHUNK, List.of(1), 5));
         assertThat(whenDown()).as("back without its shard").isEmpty();
         assertThat(when(stored(1, 9))).containsExactly(new ChunkComplete(CHUNK));
@@ -210,7 +212,7 @@ class ChunkFoldTest {
                 .containsExactly(
                         new QuorumSatisfied(CHUNK, 5), new ChunkDegraded(CHUNK, List.of(5), 5));
         assertThat(when(redirected(5, 5, 9)))
-                .as("on its way")
+                .as("in flight")
                 .containsExactly(new ChunkDegraded(CHUNK, List.of(), 5));
         assertThat(row.told()).isNull();
         assertThat(when(stored(5, 9))).containsExactly(new ChunkComplete(CHUNK));
@@ -246,7 +248,7 @@ class ChunkFoldTest {
         assertThat(ChunkCensus.health(row, down)).isEqualTo(new ChunkHealth(List.of(), 5));
         assertThat(whenChecked()).containsExactly(new ChunkDegraded(CHUNK, List.of(5), 5));
         assertThat(whenChecked()).as("again").isEmpty();
-        assertThat(when(redirected(5, 5, 9))).as("given to another").isEmpty();
+        assertThat(when(redirected(5, 5, 9))).as("redirected").isEmpty();
         assertThat(when(stored(5, 9))).as("late").containsExactly(new ChunkComplete(CHUNK));
         assertThat(row.overdue()).isFalse();
         assertThat(whenChecked()).isEmpty();
@@ -303,7 +305,9 @@ class ChunkFoldTest {
                 .isEqualTo(new ChunkHealth(List.of(0, 1, 3), 3));
     }
 
-    /** The two topics are not ordered: every interleaving comes to the same row. */
+    /**
+ * The two topics are not ordered, so every interleaving must produce the same row.
+ */
     @Test
     void theTopicsCommute() {
         long seed = Long.getLong("seed", System.nanoTime());

@@ -41,7 +41,7 @@ class ChunkTallyTest {
     @Test
     void shardsThatAreOnTheirWayMissNothing() {
         ChunkTally tally = new ChunkTally();
-        tally.add(row(5, QUORUM, 5), NodesAway.NONE); // the sixth was not heard of
+        tally.add(row(5, QUORUM, 5), NodesAway.NONE); // no event for the sixth shard yet
         tally.add(row(2, 2, 2), NodesAway.NONE); // before the quorum
         assertThat(tally.counts()).containsExactly(count(5, 1, true, 1), count(2, -1, true, 1));
     }
@@ -68,7 +68,9 @@ class ChunkTallyTest {
         assertThat(tally.counts()).isEmpty();
     }
 
-    /** Each chunk is in one count, and the counts are as many as there are kinds of it. */
+    /**
+ * Each chunk appears in exactly one count, and the number of counts is bounded.
+ */
     @Test
     void everyChunkIsCountedOnce() {
         Random random = new Random(seed);
@@ -93,7 +95,9 @@ class ChunkTallyTest {
                                 == Math.max(-1, count.leftCount() - SCHEME.dataShards()));
     }
 
-    /** Shards 0 to {@code left} - 1 are stored, those up to {@code heard} - 1 gone. */
+    /**
+ * Returns a row in which the first argument's number of shards is stored and the other reported shards are lost.
+ */
     private static ChunkRow row(int left, int storedMax, int heard) {
         List<ShardHolder> holders = new ArrayList<>();
         for (int i = 0; i < heard; i++) {

@@ -26,7 +26,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A shard moves: ordered, copied, and only then is the copy that was before given up. */
+/**
+ * Verifies that a move retires the old copy only after the new copy is stored.
+ */
 class ShardMoveTest {
     private static final ChunkId CHUNK = new ChunkId(new StreamId(Given.id(5)), 3);
 
@@ -57,7 +59,9 @@ class ShardMoveTest {
         return new ShardDeleted(new ShardId(CHUNK, index), node(node), 6);
     }
 
-    /** Six shards on nodes 0 to 5. */
+    /**
+ * Stores six shards on nodes 0 to 5.
+ */
     @BeforeEach
     void complete() {
         List<NodeId> nodes = IntStream.range(0, 6).mapToObj(ShardMoveTest::node).toList();
@@ -86,7 +90,9 @@ class ShardMoveTest {
         return news.events();
     }
 
-    /** Index and node of each copy that may go. */
+    /**
+ * Returns the shard index and node of each surplus copy.
+ */
     private List<String> spare() {
         return ChunkCensus.spare(row, away).stream()
                 .map(copy -> copy.index() + " on " + copy.node())
@@ -111,9 +117,9 @@ class ShardMoveTest {
         assertLeaving(when(stored(2, 7)));
         assertThat(spare()).containsExactly("2 on n2");
         assertThat(when(retired(2, 2))).isEmpty();
-        assertThat(spare()).as("told once").isEmpty();
+        assertThat(spare()).as("retired only once").isEmpty();
         assertThat(ChunkCensus.locate(CHUNK, row, away).orElseThrow().shards())
-                .as("readers do not look there")
+                .as("readers do not see the retired copy")
                 .hasSize(6)
                 .noneMatch(shard -> shard.node().equals(node(2)));
         assertThat(row.holders()).filteredOn(holder -> holder.retired()).hasSize(1);
@@ -130,7 +136,7 @@ class ShardMoveTest {
         var _ = when(retired(2, 2));
         assertThat(when(missing(2, 7))).isNotEmpty();
         assertThat(ChunkCensus.health(row, away).missing()).containsExactly(2);
-        assertThat(when(stored(2, 2))).as("the node says that it has it").isNotEmpty();
+        assertThat(when(stored(2, 2))).as("the node acknowledges the shard again").isNotEmpty();
         assertThat(ChunkCensus.health(row, away).leftCount()).isEqualTo(6);
     }
 
@@ -152,7 +158,7 @@ class ShardMoveTest {
         assertLeaving(whenAway(NodesAway.down(Set.of(node(7)))));
         assertLeaving(whenAway(NodesAway.NONE), 2);
         assertLeaving(whenAway(new NodesAway(Set.of(), Set.of(node(7)))));
-        assertThat(when(ordered(2, 7, 2))).as("ordered back").isEmpty();
+        assertThat(when(ordered(2, 7, 2))).as("moved back").isEmpty();
         assertThat(whenAway(NodesAway.NONE)).isEmpty();
         assertThat(spare()).isEmpty();
     }
@@ -208,7 +214,7 @@ class ShardMoveTest {
         assertThat(spare()).containsExactlyInAnyOrder("1 on n1", "1 on n8");
         var _ = when(retired(1, 1));
         var _ = when(retired(1, 8));
-        var _ = when(retired(1, 7)); // that, too, was said by who knew less
+        var _ = when(retired(1, 7)); // a retirement based on stale state
         assertThat(spare()).isEmpty();
         assertThat(ChunkCensus.health(row, away).leftCount()).isEqualTo(6);
     }

@@ -143,7 +143,7 @@ class StreamFoldTest {
         assertThat(dueAt(1_299)).isEqualTo(Due.NOTHING);
         assertThat(dueAt(1_300)).isEqualTo(Due.WALK);
         need(3, 0, 5, 310);
-        assertThat(dueAt(99_999)).as("needed again in time").isEqualTo(Due.CHECK);
+        assertThat(dueAt(99_999)).as("referenced again in time").isEqualTo(Due.CHECK);
     }
 
     @Test
@@ -154,7 +154,7 @@ class StreamFoldTest {
         erase(1, 0, 3, 200);
         assertThat(dueAt(99_999)).as("the other owner").isNotEqualTo(Due.WALK);
         release(2, 0, 4, 300);
-        assertThat(dueAt(301)).as("kept for reads of the past").isNotEqualTo(Due.WALK);
+        assertThat(dueAt(301)).as("retained for as-of reads").isNotEqualTo(Due.WALK);
         erase(2, 0, 5, 310);
         assertThat(dueAt(1)).isEqualTo(Due.WALK);
     }
@@ -216,7 +216,7 @@ class StreamFoldTest {
         assertThat(row.nodes()).containsExactly(a, b);
         assertThat(StreamFold.heldBy(row, List.of(a))).isSameAs(row);
         row = StreamFold.walkEnded(row, false, 10, LIMITS);
-        assertThat(row.nodes()).as("nothing is left").isEmpty();
+        assertThat(row.nodes()).as("no shards remain").isEmpty();
     }
 
     @Test

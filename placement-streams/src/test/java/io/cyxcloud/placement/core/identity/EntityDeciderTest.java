@@ -195,7 +195,7 @@ class EntityDeciderTest {
         }
         rejected(IdentityRejection.LIMIT_EXCEEDED, attach("more", true));
         rejected(IdentityRejection.LIMIT_EXCEEDED, join("more", true));
-        done(attach("p3", true)); // again
+        done(attach("p3", true)); // Repeating an attachment or membership is idempotent.
         done(join("g3", true));
     }
 }

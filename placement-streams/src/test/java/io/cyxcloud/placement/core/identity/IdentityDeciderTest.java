@@ -111,7 +111,7 @@ class IdentityDeciderTest {
     @Test
     void aRetryIsAnsweredAsItsFirstWas() {
         decided = when(create("alice"));
-        user = null; // deleted since: the retry must not bring it back
+        user = null; // The user was deleted in between. The retry must not recreate the user.
         assertThat(when(create("alice"))).isEqualTo(decided);
         assertThat(events).hasSize(1);
     }

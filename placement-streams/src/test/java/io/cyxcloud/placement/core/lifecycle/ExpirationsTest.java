@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class ExpirationsTest {
     private static final ObjectVersion OBJECT =
-            Given.version(1, 10).withTags(Map.of("a", "1", "b", "2")); // of 1970-01-01
+            Given.version(1, 10).withTags(Map.of("a", "1", "b", "2")); // Last modified on 1970-01-01.
 
     private static long ms(String time) {
         return Instant.parse(time).toEpochMilli();

@@ -13,7 +13,9 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Pages out of several lists, against the page of all of them together. */
+/**
+ * Compares pages merged from several lists with the page of their union.
+ */
 class GatheringTest {
     private static final int ROUNDS = 3_000;
 

@@ -22,7 +22,9 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** How soon what ails a node is known, and what is no ailment. */
+/**
+ * Tests how quickly node problems are detected, and that harmless conditions are ignored.
+ */
 class DetectionTest {
     private static final int NODES = 14;
     private static final long USUAL_US = 8_000;
@@ -78,7 +80,9 @@ class DetectionTest {
         return events;
     }
 
-    /** Time until the first event that is not of the beginning. */
+    /**
+ * Runs until the first event of the given type and returns the elapsed time.
+ */
     private long msUntil(Class<? extends NodeEvent> type) {
         long beginMs = nowMs;
         while (run(TICK_MS).stream().noneMatch(type::isInstance)) {
@@ -142,7 +146,7 @@ class DetectionTest {
         assertThat(msUntil(NodeReturned.class)).isLessThanOrEqualTo(6_000);
         misses.put("gateway 1", Set.of(3));
         misses.put("repair 2", Set.of(3));
-        assertThat(msUntil(NodeDegraded.class)).as("two say so").isLessThanOrEqualTo(2_000);
+        assertThat(msUntil(NodeDegraded.class)).as("two reporters").isLessThanOrEqualTo(2_000);
     }
 
     @Test

@@ -56,7 +56,9 @@ class MembershipTest {
                 0);
     }
 
-    /** Ticks every 250 ms; the nodes that live are heard once a second. */
+    /**
+ * Ticks every 250 ms. Live nodes send a heartbeat once per second.
+ */
     private List<NodeEvent> run(long durationMs, Predicate<Integer> lives) {
         List<NodeEvent> events = new ArrayList<>();
         for (long endMs = nowMs + durationMs; nowMs < endMs; nowMs += 250) {
@@ -139,7 +141,7 @@ class MembershipTest {
         assertThat(membership.map().healthyCount()).isEqualTo(9);
         assertThat(nodes(run(2_000, i -> i != 0), NodeReturned.class)).hasSize(4);
         assertThat(nodes(run(1_000, i -> i != 0), NodeFailed.class))
-                .as("the last one is a failure of its own")
+                .as("the last silent node is still within its grace period")
                 .isEmpty();
     }
 

@@ -46,7 +46,9 @@ import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Given nodes and what was ordered, when an operator orders: events, or why not. */
+/**
+ * Tests the events and rejections that admin commands produce.
+ */
 class OrdersTest {
     private static final int PARTITIONS = 2;
     private static final long CAPACITY = 1L << 40;
@@ -69,7 +71,9 @@ class OrdersTest {
         return new NodeId("n" + number);
     }
 
-    /** Time passes, in which those that are not silent are heard once a second. */
+    /**
+ * Advances time. Nodes that are not silent send a heartbeat once per second.
+ */
     private List<NodeEvent> pass(long ms) {
         List<NodeEvent> events = new ArrayList<>();
         for (long endMs = nowMs + ms; nowMs < endMs; nowMs += 500) {
@@ -123,7 +127,9 @@ class OrdersTest {
         return membership.map().node(node).map(NodeInfo::health).orElseThrow();
     }
 
-    /** Each partition counts, at an epoch. */
+    /**
+ * Reports the same shard count from every partition at the given epoch.
+ */
     private void count(NodeId node, long shards, long epoch) {
         for (int partition = 0; partition < PARTITIONS; partition++) {
             membership.noted(
@@ -144,14 +150,14 @@ class OrdersTest {
     void aDrainingNodeIsOfflineWhenEachPartitionHasFoundNothingTwice() {
         assertIs(drain(N0), new NodeDraining(N0, nowMs));
         assertThat(health(N0)).isEqualTo(NodeHealth.DRAINING);
-        assertIs(drain(N0)); // it is so already
+        assertIs(drain(N0)); // Already draining.
         long epoch = membership.map().epoch();
         count(N0, 0, epoch);
         count(N0, 0, epoch);
-        assertThat(pass(DRAIN_MS_MIN)).as("writers may not know it yet").isEmpty();
+        assertThat(pass(DRAIN_MS_MIN)).as("writers may not have seen the drain yet").isEmpty();
         count(N0, 0, epoch - 1);
         count(N0, 0, epoch - 1);
-        assertThat(pass(1_000)).as("counts of another word").isEmpty();
+        assertThat(pass(1_000)).as("counts from an older epoch").isEmpty();
         count(N0, 0, epoch);
         count(N0, 3, epoch);
         count(N0, 0, epoch);
@@ -173,7 +179,7 @@ class OrdersTest {
         assertThat(pass(10_000)).hasExactlyElementsOfTypes(NodeSuspected.class, NodeFailed.class);
         count(N0, 0, before);
         count(N0, 0, before);
-        assertThat(pass(500)).as("with its copies").isEmpty();
+        assertThat(pass(500)).as("counts that relied on the failed node's copies").isEmpty();
         count(N0, 0, membership.map().epoch());
         assertThat(pass(500)).as("once").isEmpty();
         count(N0, 0, membership.map().epoch());
@@ -261,7 +267,7 @@ class OrdersTest {
             used.put(node(i), CAPACITY * 85 / 100);
         }
         var _ = pass(1_000);
-        assertRefused(drain(N0), "n0 holds", "the others may take", "Add a node");
+        assertRefused(drain(N0), "n0 holds", "the remaining nodes can accept only", "Add a node");
         used.put(N0, CAPACITY / 100);
         var _ = pass(1_000);
         assertThat(drain(N0).reply()).isEmpty();
@@ -274,7 +280,7 @@ class OrdersTest {
         }
         var _ = pass(1_000);
         assertThat(drain(N0).reply()).isEmpty();
-        assertRefused(drain(node(1), "LOCAL"), "n1 holds", "the others may take");
+        assertRefused(drain(node(1), "LOCAL"), "n1 holds", "the remaining nodes can accept only");
         var _ = order(new CancelDrain(id(), N0, nowMs));
         assertThat(drain(node(1), "LOCAL").reply()).isEmpty();
     }
@@ -296,7 +302,7 @@ class OrdersTest {
         assertRefused(drain(node(99)), "no node n99", "node list");
         silent.add(N0);
         var _ = pass(10_000);
-        assertRefused(drain(N0), "does not answer", "node remove n0");
+        assertRefused(drain(N0), "is not responding", "node remove n0");
     }
 
     @Test
@@ -338,14 +344,14 @@ class OrdersTest {
         assertThat(maintain(node(0), 60_000).reply()).isEmpty();
         assertThat(maintain(node(1), 60_000).reply()).isEmpty();
         assertRefused(maintain(node(2), 60_000), "2 other nodes", "COMPACT", "Wait");
-        assertThat(maintain(node(1), 120_000).reply()).as("for longer").isEmpty();
+        assertThat(maintain(node(1), 120_000).reply()).as("extending the window").isEmpty();
     }
 
     @Test
     void aMemberIsNotRemovedAndAnOfflineOneOnlyWhenItIsOff() {
         assertRefused(order(new RemoveNode(id(), N0, nowMs)), "drain n0");
         takeOffline(N0);
-        assertRefused(order(new RemoveNode(id(), N0, nowMs)), "still runs");
+        assertRefused(order(new RemoveNode(id(), N0, nowMs)), "is still running");
         silent.add(N0);
         var _ = pass(5_000);
         assertIs(order(new RemoveNode(id(), N0, nowMs)), new NodeRemoved(N0, nowMs));
@@ -364,7 +370,7 @@ class OrdersTest {
     void aReplacedNodeIsForgottenWhenItIsOfflineAndOff() {
         NodeId successor = node(16);
         assertIs(replace(N0, successor), new NodeDraining(N0, nowMs, successor));
-        assertIs(replace(N0, successor)); // it is so already
+        assertIs(replace(N0, successor)); // Already being replaced.
         assertThat(health(N0)).isEqualTo(NodeHealth.DRAINING);
         var _ = pass(DRAIN_MS_MIN);
         count(N0, 0, membership.map().epoch());
@@ -393,17 +399,17 @@ class OrdersTest {
     @Test
     void aNodeIsReplacedOnlyByOneThatCanTakeItsPlace() {
         assertRefused(replace(N0, node(99)), "no node n99");
-        assertRefused(replace(N0, N0), "no node n0 to take the place");
+        assertRefused(replace(N0, N0), "no node n0 to replace");
         assertRefused(replace(node(99), N0), "no node n99", "node list");
         var _ = maintain(node(1), 60_000);
-        assertRefused(replace(N0, node(1)), "n1 takes no shards");
+        assertRefused(replace(N0, node(1)), "n1 does not accept shards");
         assertRefused(replace(node(1), N0), "n1 is in maintenance");
         used.put(N0, CAPACITY / 2);
         used.put(node(2), CAPACITY / 2);
         var _ = pass(1_000);
-        assertRefused(replace(N0, node(2)), "n0 holds", "n2 may take");
+        assertRefused(replace(N0, node(2)), "n0 holds", "n2 can accept only");
         assertThat(replace(N0, node(3)).reply()).isEmpty();
-        assertRefused(replace(node(4), N0), "n0 takes no shards");
+        assertRefused(replace(node(4), N0), "n0 does not accept shards");
     }
 
     @Test
@@ -442,7 +448,7 @@ class OrdersTest {
                         MembershipLimits.DEFAULT.withDrains(
                                 DRAIN_MS_MIN, List.of(StorageClass.COMPACT, bound)),
                         PARTITIONS);
-        nodes = 13; // four in dc0, three in dc1
+        nodes = 13; // Four nodes in dc0 and three in dc1.
         var _ = pass(3_000);
         assertIs(drain(N0), new NodeDraining(N0, nowMs));
         assertRefused(drain(node(1)), "COMPACT@dc0+dc1 needs 6 nodes", "--unused COMPACT@dc0+dc1");

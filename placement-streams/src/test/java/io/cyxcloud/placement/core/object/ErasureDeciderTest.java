@@ -145,7 +145,9 @@ class ErasureDeciderTest {
         return given(VERSIONED, committed(version, 1), committed(version(2, 5), 2));
     }
 
-    /** As a rewind leaves them: an erasure of one would leave the bytes readable as the other. */
+    /**
+ * A point-in-time restore creates such versions. Erasing only one would leave the data readable through the other.
+ */
     @Test
     void versionsWithTheSameDataKeyGoTogetherOrNotAtAll() {
         ObjectVersion again = version(2, 5).withBody(version(1, 5).body());
@@ -158,13 +160,13 @@ class ErasureDeciderTest {
                 .containsExactly(deleted(2, 2), deleted(1, 1), erased(2, 1));
         ObjectState gone = withPast(given(VERSIONED, committed(again, 2)), version(1, 5));
         assertThat(erase(gone, new ExactVersion(2, id(2)), false).events())
-                .as("one that was deleted has no say")
+                .as("a deleted version does not block the erasure")
                 .containsExactly(deleted(2, 2), erased(2, 1));
     }
 
     @Test
     void whereThereIsNothingToEraseItIsSaid() {
-        rejects(erase(given(), null, false), Rejection.NO_SUCH_KEY, "nor in the history");
+        rejects(erase(given(), null, false), Rejection.NO_SUCH_KEY, "no live or historical versions");
         ObjectState state = given(VERSIONED, committed(version(1, 5), 1));
         rejects(erase(state, new ExactVersion(1, id(7)), false), Rejection.NO_SUCH_VERSION, "");
         rejects(erase(state, new NullVersion(), false), Rejection.NO_SUCH_VERSION, "null");
@@ -180,13 +182,15 @@ class ErasureDeciderTest {
         rejects(erase(state, null, false), Rejection.INVALID_ARGUMENT, "10,000");
     }
 
-    /** A rewind that read the version before it was erased, and writes it after. */
+    /**
+ * Covers a restore that reads the version before the erasure and commits after it.
+ */
     @Test
     void nothingFromBeforeAnErasureIsRestored() {
         ObjectState erased = given().withPast(new PastVersions(List.of(), Set.of(), 500));
         rejects(restore(erased, 500), Rejection.NO_SUCH_VERSION, "erased at");
         assertThat(restore(erased, 501).events()).hasSize(1);
-        assertThat(restore(erased, 0).events()).as("bytes of its own").hasSize(1);
+        assertThat(restore(erased, 0).events()).as("a write of new data").hasSize(1);
     }
 
     private static Decision<ObjectEvent, ObjectReply> restore(ObjectState state, long restoredMs) {

@@ -37,7 +37,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Days of a second. Version n is written at 1,000 + n ms. */
+/**
+ * A lifecycle day lasts one second in these tests. Version n is written at 1,000 + n ms.
+ */
 class ExpiryDeciderTest {
     private static final int DAY_MS = 1_000;
 
@@ -133,8 +135,8 @@ class ExpiryDeciderTest {
                 given(rules(BucketVersioning.ENABLED, NONCURRENT), committed(1), committed(500));
         assertThat(expire(state, name(1), 3_499)).isEmpty();
         assertThat(expire(state, name(1), 3_500)).containsExactly(deleted(1, 3_500));
-        assertThat(expire(state, name(500), 9_000)).as("it is current").isEmpty();
-        assertThat(expire(state, name(7), 9_000)).as("there is none").isEmpty();
+        assertThat(expire(state, name(500), 9_000)).as("the current version").isEmpty();
+        assertThat(expire(state, name(7), 9_000)).as("an unknown version").isEmpty();
     }
 
     @Test
@@ -184,6 +186,6 @@ class ExpiryDeciderTest {
         assertThat(when(state, expire, 2_999)).isEmpty();
         assertThat(when(state, expire, 3_000))
                 .containsExactly(new UploadAborted(BUCKET, "k", upload(1), 3_000));
-        assertThat(when(given(), expire, 3_000)).as("it is over").isEmpty();
+        assertThat(when(given(), expire, 3_000)).as("the upload no longer exists").isEmpty();
     }
 }

@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
-/** Values for tests, from small numbers. */
+/**
+ * Builds deterministic test values from small numbers.
+ */
 public final class Given {
     public static final BucketId BUCKET = new BucketId(id(1));
     public static final ObjectTemplate TEMPLATE =
@@ -68,7 +70,9 @@ public final class Given {
                 new Streamed(List.of(stream(number, lengthBytes))));
     }
 
-    /** A body of its own bytes, in the log. */
+    /**
+ * Returns an inline body with content that is unique to {@code number}.
+ */
     public static Inline inline(long number, long lengthBytes) {
         return new Inline(key(number), Bytes.ofHex(etag(number)), lengthBytes);
     }
@@ -83,7 +87,9 @@ public final class Given {
         return new UploadPart(number, etag(content), 5_000, Map.of(), stream(content, lengthBytes));
     }
 
-    /** 32 hex digits. */
+    /**
+ * Returns an ETag of 32 hex digits.
+ */
     public static String etag(long number) {
         return "%032x".formatted(number);
     }

@@ -196,7 +196,7 @@ class ObjectDeciderTest {
                         partDone(2, 12, 5 * MIB),
                         partDone(9, 19, 3));
         Decision<ObjectEvent, ObjectReply> decision = when(state, complete(1, 2, 9));
-        // md5sum of the three MD5s as bytes
+        // The md5sum of the three binary MD5 digests.
         String etag = UploadAssembly.etag(List.copyOf(state.parts().values()));
         assertThat(etag).isEqualTo("dd04464ce37f7cb34d4df11d77c9a75a-3");
         assertThat(decision.reply())
@@ -232,7 +232,7 @@ class ObjectDeciderTest {
                 given(
                         new UploadStarted(command(40), BUCKET, "k", upload(1), template, 7),
                         new PartCommitted(BUCKET, "k", upload(1), part));
-        // the CRC-32 of four zero bytes
+        // The CRC-32 of four zero bytes.
         assertThat(when(state, complete(1)).reply())
                 .isInstanceOfSatisfying(
                         ObjectWritten.class,

@@ -107,7 +107,7 @@ class ObjectNewsTest {
                 .containsExactly(EventType.OBJECT_TAGGING_PUT);
         assertThat(when(delete(3, null)))
                 .containsExactly(removed(EventType.OBJECT_REMOVED_DELETE, null, 103 * 256));
-        assertThat(when(delete(4, null))).as("there is nothing any more").isEmpty();
+        assertThat(when(delete(4, null))).as("the key is already deleted").isEmpty();
     }
 
     @Test

@@ -119,13 +119,15 @@ class StreamReferencesTest {
                                         "k",
                                         Given.version(9, 10),
                                         new IfAbsent())))
-                .as("refused: its stream becomes an orphan")
+                .as("rejected, so its stream becomes an orphan")
                 .isEmpty();
         assertThat(when(new DeleteObject(Given.command(3), Given.BUCKET, "k", new Always(), 6)))
                 .containsExactly(released(2, version(2)));
     }
 
-    /** What was overwritten is kept for reads of the past; it is released again, for good. */
+    /**
+ * An overwritten stream is retained for as-of reads, so the erasure releases it again, permanently.
+ */
     @Test
     void whatIsErasedGoesAtOnce() {
         var _ = commit(1);

@@ -46,7 +46,9 @@ class PlacementTest {
                 7, nodes.stream().sorted((a, b) -> a.id().compareTo(b.id())).toList());
     }
 
-    /** 4/4/3/3, two racks each. */
+    /**
+ * Returns 14 nodes in datacenters of 4, 4, 3 and 3, with two racks each.
+ */
     private static List<NodeInfo> fourteen(Set<Integer> down) {
         List<NodeInfo> nodes = new ArrayList<>();
         for (int i = 0; i < 14; i++) {
@@ -144,7 +146,9 @@ class PlacementTest {
         return nodes;
     }
 
-    /** 5 datacenters of 4 racks of 3 nodes, of three sizes. */
+    /**
+ * Returns 5 datacenters with 4 racks of 3 nodes each, in three capacities.
+ */
     private static List<NodeInfo> weighted() {
         List<NodeInfo> nodes = new ArrayList<>();
         for (int dc = 0; dc < 5; dc++) {
@@ -189,7 +193,7 @@ class PlacementTest {
             assertThat(all).hasSize(10);
         }
         StorageClass large = StorageClass.STANDARD.within(List.of("dc0", "dc1"));
-        String refusal = "STANDARD@dc0+dc1 needs 14 nodes: the 10 members have room for 10";
+        String refusal = "STANDARD@dc0+dc1 needs 14 nodes: the 10 members can hold only 10 shards of a chunk";
         assertThat(Placement.over(map).choose(chunk(), large)).isEqualTo(new TooFewNodes(refusal));
         assertThat(Survival.of(map, large).refusal()).isEqualTo(refusal);
         assertThat(Survival.of(map, bound)).isEqualTo(new Survival(2, 0, 0, 3, 5, ""));
@@ -211,13 +215,12 @@ class PlacementTest {
         assertThat(Survival.of(map(datacenters(3, 3, 3, 3, 3, 3)), StorageClass.LOCAL))
                 .isEqualTo(new Survival(3, 1, 1, 2, 3, ""));
         assertThat(Survival.of(map(datacenters(4, 4, 4, 4)), StorageClass.LOCAL))
-                .as("of four lost shards not all patterns are made up for")
+                .as("not every pattern of four lost shards is recoverable")
                 .isEqualTo(new Survival(3, 1, 0, 2, 4, ""));
         assertThat(Survival.of(map(datacenters(5, 5, 5)), StorageClass.LOCAL).refusal())
-                .isEqualTo("LOCAL needs 16 nodes: the 15 members have room for 15");
+                .isEqualTo("LOCAL needs 16 nodes: the 15 members can hold only 15 shards of a chunk");
     }
 
-    /** No placement is worse than what is said of it. */
     @Test
     void noPlacementHasMoreInOnePlaceThanItsClassSays() {
         for (int round = 0; round < 200; round++) {

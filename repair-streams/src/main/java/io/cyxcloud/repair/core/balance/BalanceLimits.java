@@ -1,34 +1,37 @@
 package io.cyxcloud.repair.core.balance;
 
 /**
- * When nodes are balanced, and how fast.
- *
- * @param skewBegin shards are moved once the share of its capacity that some node uses differs by
- *     more than this from the cluster's; 0 to 1
- * @param skewEnd and until no node's differs by more than this: less, so that a little change does
- *     not begin it again; nor is anything moved between two nodes that do not differ by more
- * @param bytesPerHour bytes that one node gives and takes in an hour, both counted
- * @param linkBytesPerHour bytes that one datacenter gives to others and takes from them
+ * Thresholds and rate limits of rebalancing.
+ * @param skewBegin rebalancing starts when a node's utilization differs from the cluster's by more than this; 0 to 1
+ * @param skewEnd rebalancing stops when no node differs by more than this, which is below {@code skewBegin} for hysteresis; also the minimum difference between the two nodes of a move
+ * @param bytesPerHour bytes that one node sends plus receives per hour
+ * @param linkBytesPerHour bytes that one datacenter sends to plus receives from others per hour
  */
 public record BalanceLimits(
         double skewBegin, double skewEnd, long bytesPerHour, long linkBytesPerHour) {
-    /** 10 GB an hour are 2.8 MB a second: a hundredth of what a disk or a 10 Gbit/s link does. */
+    /**
+ * 10 GB per hour is 2.8 MB/s, about 1 % of the throughput of a disk or a 10 Gbit/s link.
+ */
     public static final BalanceLimits DEFAULT = of(0.05, 10_000_000_000L, 100_000_000_000L);
 
     public BalanceLimits {
         if (!(skewEnd > 0 && skewEnd < skewBegin && skewBegin <= 1)
                 || bytesPerHour < 1
                 || linkBytesPerHour < 1) {
-            throw new IllegalArgumentException("expected limits that fall: " + this);
+            throw new IllegalArgumentException("expected 0 < skewEnd < skewBegin <= 1 and positive rate limits: " + this);
         }
     }
 
-    /** Until half of the skew is left. */
+    /**
+ * Returns limits that stop rebalancing at half of the starting skew.
+ */
     public static BalanceLimits of(double skewBegin, long bytesPerHour, long linkBytesPerHour) {
         return new BalanceLimits(skewBegin, skewBegin / 2, bytesPerHour, linkBytesPerHour);
     }
 
-    /** Whether shards are to be moved for a skew, when they were, or were not, until now. */
+    /**
+ * Returns whether the skew calls for rebalancing, given whether rebalancing was already active.
+ */
     public boolean isSkewed(boolean before, double skew) {
         return skew > (before ? skewEnd : skewBegin);
     }

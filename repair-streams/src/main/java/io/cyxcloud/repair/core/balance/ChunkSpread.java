@@ -15,7 +15,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Where the shards of a whole chunk are. Immutable. */
+/**
+ * The distribution of a fully redundant chunk's shards over nodes. Immutable.
+ */
 final class ChunkSpread {
     private final Map<Integer, NodeInfo> nodes;
     private final boolean hasSpares;
@@ -34,10 +36,8 @@ final class ChunkSpread {
     }
 
     /**
-     * Empty when some shard has no copy that was acknowledged, or is moving. Of a shard with
-     * several copies the one counts that lies best. One more that its node never acknowledged does
-     * not matter: it is of a write that ended without it.
-     */
+ * Returns the distribution, or empty if a shard is moving or has no acknowledged copy. If a shard has several copies, the best placed one counts. Unacknowledged extra copies are ignored, because their write completed without them.
+ */
     static Optional<ChunkSpread> of(ChunkLocation chunk, RepairCluster cluster) {
         int total = chunk.scheme().totalShards();
         if (chunk.health().leftCount() < total || !chunk.health().leaving().isEmpty()) {
@@ -62,7 +62,9 @@ final class ChunkSpread {
                 new ChunkSpread(best(copies), hasSpares, rules, cluster.perDatacenterMax(rules)));
     }
 
-    /** On a node of its own, if any copy is, and then where fewest others are. */
+    /**
+ * Picks one copy per shard, preferring an unshared node and then the emptiest datacenter.
+ */
     private static Map<Integer, NodeInfo> best(Map<Integer, List<NodeInfo>> copies) {
         Map<Integer, NodeInfo> chosen = new TreeMap<>();
         Comparator<NodeInfo> order =
@@ -83,26 +85,34 @@ final class ChunkSpread {
         return a.location().datacenter().equals(b.location().datacenter());
     }
 
-    /** Whether a shard has more copies than one, of which others are yet to go. */
+    /**
+ * Returns whether a shard has extra copies that are yet to be deleted.
+ */
     boolean hasSpares() {
         return hasSpares;
     }
 
-    /** Of one of {@link #indexes}. */
+    /**
+ * Returns the node of a shard in {@link #indexes}.
+ */
     NodeInfo node(int index) {
         NodeInfo node = nodes.get(index);
         if (node == null) {
-            throw new IllegalArgumentException("there is no shard " + index);
+            throw new IllegalArgumentException("unknown shard index " + index);
         }
         return node;
     }
 
-    /** Shards by index, in order. */
+    /**
+ * Returns the shard indexes in ascending order.
+ */
     List<Integer> indexes() {
         return List.copyOf(nodes.keySet());
     }
 
-    /** Those in a datacenter where the chunk may not be. */
+    /**
+ * Returns the shards in datacenters outside the chunk's region.
+ */
     List<Integer> outside() {
         return nodes.keySet().stream().filter(index -> !isAllowed(node(index))).toList();
     }
@@ -111,7 +121,9 @@ final class ChunkSpread {
         return rules.allows(node.location().datacenter());
     }
 
-    /** Of each node with several shards, all but the first. */
+    /**
+ * Returns all but the first shard of each node that holds several.
+ */
     List<Integer> onSharedNodes() {
         List<Integer> found = new ArrayList<>();
         nodes.forEach((index, node) -> {
@@ -123,7 +135,9 @@ final class ChunkSpread {
         return found;
     }
 
-    /** Of each datacenter with more shards than the class allows, all; the most crowded first. */
+    /**
+ * Returns all shards in datacenters that exceed the class's limit, most crowded first.
+ */
     List<Integer> inCrowdedDatacenters() {
         Map<String, List<Integer>> shards =
                 nodes.keySet().stream()
@@ -139,14 +153,18 @@ final class ChunkSpread {
                 .toList();
     }
 
-    /** Whether the shard may be on this node instead: no other is, and its datacenter has room. */
+    /**
+ * Returns whether the shard may move to the target: the node holds no shard of the chunk, and its datacenter is allowed and below its limit.
+ */
     boolean hasRoom(int index, NodeInfo target) {
         return isAllowed(target)
                 && nodes.values().stream().noneMatch(node -> isSame(node, target))
                 && othersInDatacenter(index, target) < perDatacenterMax;
     }
 
-    /** Whether the shard would share its rack with more others there than where it is. */
+    /**
+ * Returns whether the shard would share its rack with more shards on the target than it does now.
+ */
     boolean crowdsRack(int index, NodeInfo target) {
         return othersInRack(index, target) > othersInRack(index, node(index));
     }

@@ -13,10 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How full the nodes are that take shards: of the others nothing is moved for balance, and nothing
- * is moved to them; nor while a node takes another one's place, whose shards it is to have. A
- * node's share is what it uses of its capacity, the cluster's is what these nodes use together.
- * Immutable.
+ * The utilization (used bytes over capacity) of the nodes that take part in rebalancing. Only writable nodes take part, except those that are receiving the shards of a node they replace. Immutable.
  */
 public final class ClusterBalance {
     private record Fill(long usedBytes, long capacityBytes) {
@@ -40,10 +37,9 @@ public final class ClusterBalance {
     }
 
     /**
-     * Of one moment.
-     *
-     * @param usedBytes what the nodes hold; one that is not named does not take part
-     */
+ * Returns a snapshot of the cluster's balance.
+ * @param usedBytes usage per node; nodes without an entry do not take part
+ */
     public static ClusterBalance of(ClusterMap map, Map<NodeId, Long> usedBytes) {
         Map<NodeId, Fill> fills = new TreeMap<>();
         Set<NodeId> successors =
@@ -62,7 +58,9 @@ public final class ClusterBalance {
         return new ClusterBalance(fills);
     }
 
-    /** With a shard on another node; both take part. */
+    /**
+ * Returns the balance after a move between two participating nodes.
+ */
     public ClusterBalance with(NodeId from, NodeId to, long bytes) {
         Map<NodeId, Fill> moved = new TreeMap<>(fills);
         Map<NodeId, Long> changes = new HashMap<>(Map.of(from, -bytes, to, bytes));
@@ -73,19 +71,25 @@ public final class ClusterBalance {
         return new ClusterBalance(moved);
     }
 
-    /** Used by all together, of what they may hold; 0 to 1. */
+    /**
+ * Returns the combined utilization of all participating nodes, 0 to 1.
+ */
     public double clusterShare() {
         return clusterShare;
     }
 
-    /** By node, of those that take part, in order of id. */
+    /**
+ * Returns the utilization of each participating node, ordered by id.
+ */
     public Map<NodeId, Double> shares() {
         Map<NodeId, Double> shares = new TreeMap<>();
         fills.forEach((node, fill) -> shares.put(node, fill.share()));
         return shares;
     }
 
-    /** How far the node that is furthest off is from the cluster's share; 0 without nodes. */
+    /**
+ * Returns the largest deviation of a node's utilization from the cluster's, or 0 without nodes.
+ */
     public double skew() {
         return fills.values().stream()
                 .mapToDouble(fill -> Math.abs(fill.share() - clusterShare))
@@ -93,7 +97,9 @@ public final class ClusterBalance {
                 .orElse(0);
     }
 
-    /** Nodes that are fuller than the emptiest by more than this, the fullest first. */
+    /**
+ * Returns the nodes whose utilization exceeds the lowest by more than {@code difference}, fullest first.
+ */
     public List<NodeId> givers(double difference) {
         double least = fills.values().stream().mapToDouble(Fill::share).min().orElse(0);
         return fills.keySet().stream()
@@ -108,15 +114,16 @@ public final class ClusterBalance {
         return fills.containsKey(node);
     }
 
-    /** Of a node that takes part. */
+    /**
+ * Returns the utilization of a participating node.
+ */
     double share(NodeId node) {
         return fill(node).share();
     }
 
     /**
-     * Whether the giver is fuller than the taker by more than this, and a move of so many bytes
-     * leaves it no emptier: it is never worth to move them back.
-     */
+ * Returns whether the source is fuller than the target by more than {@code difference}, and is no emptier after the move. Such a move is never worth reversing.
+ */
     boolean evens(NodeId from, NodeId to, long bytes, double difference) {
         return share(from) - share(to) > difference
                 && fill(from).shareWith(-bytes) >= fill(to).shareWith(bytes);
@@ -125,7 +132,7 @@ public final class ClusterBalance {
     private Fill fill(NodeId node) {
         Fill fill = fills.get(node);
         if (fill == null) {
-            throw new IllegalArgumentException(node + " does not take part");
+            throw new IllegalArgumentException(node + " does not take part in rebalancing");
         }
         return fill;
     }

@@ -8,17 +8,17 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /**
- * What each node, and each datacenter's link to the others, may give and take now, so that in an
- * hour it is no more than its budget. It grows steadily with time, up to what half a second brings:
- * a balancer that looks five times a second loses nothing, and readers do not notice that a node
- * begins. A shard is moved when anything is left, and what it takes beyond that is made up for
- * before the next. Mutable, for one thread; time comes in as an argument.
+ * Token buckets that hold each node and each datacenter link to its hourly move budget. A bucket refills steadily and holds half a second of budget, so a rebalancer that steps five times per second loses none, and readers do not notice the start of a move. A move is allowed while any tokens remain, and its overdraft is repaid before the next move. Not thread-safe; the caller supplies the time.
  */
 public final class MoveAllowance {
-    /** What a node that did nothing may do at once: as much as its budget gives in so long. */
+    /**
+ * The burst allowed to an idle node, as a duration of its budget.
+ */
     private static final long BURST_MS = 500;
 
-    /** What each of some things has taken beyond what time has given back. */
+    /**
+ * Tracks per key the bytes consumed and not yet refilled.
+ */
     private static final class Taken<K> {
         private static final double HOUR_MS = 3_600_000;
         private final double bytesPerMs;
@@ -54,21 +54,19 @@ public final class MoveAllowance {
     private long nowMs;
 
     /**
-     * With all of the burst, and the time being 0.
-     *
-     * @param bytesPerHour of a node
-     * @param linkBytesPerHour of a datacenter, from others and to them
-     */
+ * Creates a limiter with full buckets, at time 0.
+ * @param bytesPerHour limit per node
+ * @param linkBytesPerHour limit per datacenter, inbound plus outbound
+ */
     public MoveAllowance(long bytesPerHour, long linkBytesPerHour) {
         this.nodes = new Taken<>(bytesPerHour);
         this.links = new Taken<>(linkBytesPerHour);
     }
 
     /**
-     * Time passes. A clock that goes back gives nothing.
-     *
-     * @param pace the share of the budgets that it brings
-     */
+ * Refills the buckets up to the given time. A clock that moves backwards adds nothing.
+ * @param pace scales the refill rate
+ */
     public void advance(long toMs, Pace pace) {
         long ms = Math.max(0, toMs - nowMs);
         nowMs = toMs;
@@ -76,12 +74,16 @@ public final class MoveAllowance {
         links.advance(ms, _ -> pace.ofCluster());
     }
 
-    /** Whether the node may give or take a shard now. */
+    /**
+ * Returns whether the node may send or receive a shard now.
+ */
     public boolean has(NodeId node) {
         return nodes.hasRoom(node);
     }
 
-    /** Whether a shard may go from one node to another now. */
+    /**
+ * Returns whether a shard may move between the two nodes now.
+ */
     boolean has(NodeInfo from, NodeInfo to) {
         String here = from.location().datacenter();
         String there = to.location().datacenter();
@@ -90,7 +92,9 @@ public final class MoveAllowance {
                 && (here.equals(there) || (links.hasRoom(here) && links.hasRoom(there)));
     }
 
-    /** A shard goes from one node to another. */
+    /**
+ * Charges a move to both nodes and, if it crosses datacenters, to both links.
+ */
     public void take(NodeInfo from, NodeInfo to, long bytes) {
         nodes.take(from.id(), bytes);
         nodes.take(to.id(), bytes);
@@ -102,7 +106,9 @@ public final class MoveAllowance {
         }
     }
 
-    /** As if the node had just done all that it may do at once: nobody knows what it did. */
+    /**
+ * Empties the buckets of a node whose recent moves are unknown.
+ */
     public void takeBurst(NodeInfo node) {
         nodes.takeBurst(node.id());
         links.takeBurst(node.location().datacenter());

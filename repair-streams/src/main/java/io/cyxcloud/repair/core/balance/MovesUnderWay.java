@@ -11,26 +11,39 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Moves that were ordered and are not known to have ended, the eldest first; what nodes report does
- * not have them yet. Mutable, for one thread; time comes in as an argument.
+ * Tracks ordered moves that are not known to have ended, oldest first. Node usage reports do not reflect them yet. Not thread-safe; the caller supplies the time.
  */
 public final class MovesUnderWay {
-    /** Some seconds' work of a hundred nodes; more would be ordered long before it is done. */
+    /**
+ * A few seconds of work for 100 nodes. More moves would only queue up.
+ */
     static final int COUNT_MAX = 256;
 
-    /** From one look at a move to the next: as often as nodes say what they hold. */
+    /**
+ * Interval between checks of a move, which matches the heartbeat interval.
+ */
     static final long LOOK_MS = 1_000;
 
-    /** A copy takes seconds; one that is not there by then waits for a node that takes nothing. */
+    /**
+ * A copy takes seconds, so a move this old is waiting for a node that accepts no shards.
+ */
     public static final long GIVEN_UP_AFTER_MS = 600_000;
 
-    /** What a look at a move says. */
+    /**
+ * The result of checking a move.
+ */
     public enum Progress {
-        /** It goes on. */
+        /**
+ * The move is still in flight.
+ */
         UNDER_WAY,
-        /** It has ended; the nodes' next reports have it. */
+        /**
+ * The move has ended, and the nodes' next reports will reflect it.
+ */
         ENDED,
-        /** It took too long: the shard is to stay where it is. */
+        /**
+ * The move took too long, and the shard should stay on its source.
+ */
         GIVEN_UP
     }
 
@@ -58,7 +71,9 @@ public final class MovesUnderWay {
         moves.put(chunk, new Begun(move, bytes, nowMs, nowMs + LOOK_MS));
     }
 
-    /** Chunks to look at again. */
+    /**
+ * Returns the chunks whose move is due for a check.
+ */
     public List<ChunkId> due(long nowMs) {
         return moves.entrySet().stream()
                 .filter(move -> move.getValue().nextLookMs() <= nowMs)
@@ -66,16 +81,17 @@ public final class MovesUnderWay {
                 .toList();
     }
 
-    /** The move of a chunk that has one. */
+    /**
+ * Returns the in-flight move of a chunk, which must have one.
+ */
     public ShardMove move(ChunkId chunk) {
         return begun(chunk).move();
     }
 
     /**
-     * The chunk was looked at; what has ended or is given up is forgotten.
-     *
-     * @param location empty when the chunk is not needed any more
-     */
+ * Updates a move from the chunk's current location, and removes it if it ended or timed out.
+ * @param location empty if the chunk is no longer referenced
+ */
     public Progress looked(ChunkId chunk, Optional<ChunkLocation> location, long nowMs) {
         Begun begun = begun(chunk);
         if (location.isEmpty() || isDone(begun.move(), location.get())) {
@@ -90,7 +106,9 @@ public final class MovesUnderWay {
         return Progress.UNDER_WAY;
     }
 
-    /** What nodes will hold, by what they say that they hold. */
+    /**
+ * Returns the reported usage per node, adjusted for the in-flight moves.
+ */
     public Map<NodeId, Long> foreseen(Map<NodeId, Long> usedBytes) {
         Map<NodeId, Long> foreseen = new HashMap<>(usedBytes);
         for (Begun begun : moves.values()) {
@@ -104,7 +122,9 @@ public final class MovesUnderWay {
         moves.clear();
     }
 
-    /** The node that gave it does not have it any more, because another has. */
+    /**
+ * Returns whether the source node no longer holds the shard.
+ */
     public static boolean isDone(ShardMove move, ChunkLocation location) {
         return location.shards().stream()
                 .filter(shard -> shard.index() == move.index() && shard.acknowledged())
@@ -114,7 +134,7 @@ public final class MovesUnderWay {
     private Begun begun(ChunkId chunk) {
         Begun begun = moves.get(chunk);
         if (begun == null) {
-            throw new IllegalArgumentException("nothing of " + chunk + " is under way");
+            throw new IllegalArgumentException("no move is in flight for " + chunk);
         }
         return begun;
     }

@@ -14,21 +14,18 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Decides whether a shard of a chunk is to be on another node: a chain of checks, the first that
- * has something to say decides. Broken rules are mended first, whatever the skew; for balance a
- * shard goes from the fullest node to the emptiest that the rules allow, where the two differ by
- * more than what ends balancing, and only if that leaves the giver no emptier than the taker, so
- * that nothing goes to and fro. One shard of a chunk at a time. A function of its arguments.
+ * Decides whether to move a shard of a chunk, one shard at a time. It is a pure function that runs a chain of checks, and the first check that applies decides.
+ * 
+ * <p>Placement rule violations are fixed first, regardless of skew. To reduce skew, a shard moves from the fullest node to the emptiest eligible one. The two must differ by more than the stop threshold, and the source must not end up emptier than the target, which prevents oscillation.
  */
 public final class RebalanceDecider {
     private RebalanceDecider() {}
 
     /**
-     * What to do now.
-     *
-     * @param balance with what is on its way counted where it goes
-     * @param isSkewed whether shards are moved for balance at all
-     */
+ * Returns the next action for the chunk.
+ * @param balance node utilization, with in-flight moves counted at their targets
+ * @param isSkewed whether moves to reduce skew are enabled
+ */
     public static RebalanceDecision decide(
             ChunkLocation chunk,
             RepairCluster cluster,
@@ -57,13 +54,15 @@ public final class RebalanceDecider {
         if (!crowded.isEmpty()) {
             return search.mend(crowded, Reason.CROWDED_DATACENTER);
         }
-        if (spread.hasSpares()) { // it may be on its way
+        if (spread.hasSpares()) { // a move may be in progress
             return new Stay(Why.NOT_WHOLE);
         }
         return isSkewed ? search.even(limits.skewEnd()) : new Stay(Why.IN_PLACE);
     }
 
-    /** Looks for the first move of some that are good, in the budget. */
+    /**
+ * Searches the candidate shards for the first valid move within the rate limits.
+ */
     private record Search(
             ChunkSpread spread,
             RepairCluster cluster,
@@ -125,7 +124,9 @@ public final class RebalanceDecider {
             return new Stay(isAnyMove ? Why.BUDGET : Why.NO_TARGET);
         }
 
-        /** One that has some of its budget left before one that has not. */
+        /**
+ * Returns the best target, preferring nodes that the rate limiter permits.
+ */
         private Optional<NodeInfo> target(
                 int index, Predicate<NodeInfo> good, Comparator<NodeInfo> order) {
             return cluster.takers()

@@ -2,21 +2,35 @@ package io.cyxcloud.repair.core.balance;
 
 import io.cyxcloud.events.value.NodeId;
 
-/** What is to be done about the places of a chunk's shards now. */
+/**
+ * The next rebalancing action for a chunk.
+ */
 public sealed interface RebalanceDecision {
-    /** A shard is to be on another node. */
+    /**
+ * Move a shard to another node.
+ */
     record Move(int index, NodeId from, NodeId to, Reason reason) implements RebalanceDecision {}
 
-    /** Nothing now. */
+    /**
+ * Move nothing for now.
+ */
     record Stay(Why why) implements RebalanceDecision {}
 
-    /** What a move is good for. */
+    /**
+ * The reason for a move.
+ */
     enum Reason {
-        /** Its bucket is bound to a region. */
+        /**
+ * The shard is outside the region to which its bucket is bound.
+ */
         OUTSIDE_REGION("it was outside of its bucket's region"),
-        /** The loss of a node would take two. */
+        /**
+ * Losing one node would lose two shards.
+ */
         SHARED_NODE("two shards were on one node"),
-        /** The loss of a datacenter would take more than the class allows. */
+        /**
+ * Losing one datacenter would lose more shards than the class allows.
+ */
         CROWDED_DATACENTER("too many shards were in one datacenter"),
         /** The node is fuller than others. */
         SKEW("to balance the nodes");
@@ -27,23 +41,37 @@ public sealed interface RebalanceDecision {
             this.text = text;
         }
 
-        /** For people. */
+        /**
+ * Returns a human-readable description.
+ */
         public String text() {
             return text;
         }
     }
 
-    /** Why nothing is done. */
+    /**
+ * The reason why nothing is moved.
+ */
     enum Why {
-        /** An operator ordered so. */
+        /**
+ * An operator paused rebalancing.
+ */
         PAUSED,
-        /** A shard is missing, or leaves its node, or has no copy or two: others see to that. */
+        /**
+ * A shard is missing, moving or duplicated. Repair or garbage collection handles that first.
+ */
         NOT_WHOLE,
-        /** It keeps the rules of its class, and nothing is gained by a move. */
+        /**
+ * The chunk satisfies its placement rules and no move is needed.
+ */
         IN_PLACE,
-        /** It breaks the rules, or a node is too full, and no other node can take the shard. */
+        /**
+ * The chunk violates a rule or a node is too full, but no other node is eligible.
+ */
         NO_TARGET,
-        /** The nodes have moved what they may for now. */
+        /**
+ * The nodes have reached their rate limit.
+ */
         BUDGET
     }
 }

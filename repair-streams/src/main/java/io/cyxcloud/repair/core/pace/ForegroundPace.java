@@ -6,12 +6,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Follows how long reads of gateways take on the nodes, as heartbeats say, and so which pace leaves
- * them as they are: of the whole, and of single nodes that suffer more. A fold of heartbeats: the
- * same ones give the same pace. Mutable, for one thread.
+ * Derives the background throttle from the gateway read latency that nodes report in heartbeats, both for the cluster and for individual slow nodes. The same heartbeats always yield the same throttle. Not thread-safe.
  */
 public final class ForegroundPace {
-    /** A node that was not heard for so long is forgotten. */
+    /**
+ * A node without a heartbeat for this long is dropped.
+ */
     private static final long FORGOTTEN_MS = 600_000;
 
     private static final class OfNode {
@@ -34,10 +34,9 @@ public final class ForegroundPace {
     }
 
     /**
-     * A heartbeat was read.
-     *
-     * @param atMs when the log has it, Unix ms
-     */
+ * Applies a heartbeat.
+ * @param atMs the record's log timestamp, Unix ms
+ */
     public void heard(Heartbeat beat, long atMs) {
         cluster.heard(beat.gatewayReadCount(), beat.gatewayReadP99Us(), atMs);
         OfNode node =
@@ -62,12 +61,16 @@ public final class ForegroundPace {
         return new Pace(cluster.share(), slowed);
     }
 
-    /** What reads of gateways take at the nodes now, microseconds; 0 while there are none. */
+    /**
+ * Returns the current gateway read latency at the nodes in microseconds, or 0 without reads.
+ */
     public double nowUs() {
         return cluster.nowUs();
     }
 
-    /** What they take in quiet times; infinite until that is known. */
+    /**
+ * Returns the baseline latency in microseconds, or infinity until it is known.
+ */
     public double quietUs() {
         return cluster.quietUs();
     }

@@ -4,19 +4,20 @@ import io.cyxcloud.events.value.NodeId;
 import java.util.Map;
 
 /**
- * Which share of their budgets repair and balancing use at a moment. Immutable.
- *
- * @param ofCluster more than 0, up to 1
- * @param ofNodes of nodes that are to be spared beyond that; the others are not named
+ * The fraction of their budgets that repair and rebalancing may currently use. Immutable.
+ * @param ofCluster the cluster-wide fraction, above 0 and at most 1
+ * @param ofNodes fractions for individually throttled nodes; other nodes have no entry
  */
 public record Pace(double ofCluster, Map<NodeId, Double> ofNodes) {
-    /** All of it: nobody else is there, or nobody suffers. */
+    /**
+ * No throttling.
+ */
     public static final Pace FULL = new Pace(1, Map.of());
 
     public Pace {
         ofNodes = Map.copyOf(ofNodes);
         if (!isShare(ofCluster) || !ofNodes.values().stream().allMatch(Pace::isShare)) {
-            throw new IllegalArgumentException("expected shares above 0, up to 1: " + ofCluster);
+            throw new IllegalArgumentException("throttle fractions must be above 0 and at most 1: " + ofCluster);
         }
     }
 
@@ -24,7 +25,9 @@ public record Pace(double ofCluster, Map<NodeId, Double> ofNodes) {
         return share > 0 && share <= 1;
     }
 
-    /** Of what a node may give and take. */
+    /**
+ * Returns the fraction of its budget that the node may use.
+ */
     public double of(NodeId node) {
         return Math.min(ofCluster, ofNodes.getOrDefault(node, 1.0));
     }

@@ -1,24 +1,26 @@
 package io.cyxcloud.repair.core.pace;
 
 /**
- * When background work makes way, and how far.
- *
- * @param floor share of the budget that is used however long reads take; above 0, up to 1
- * @param clusterRise reads may take so much longer than in quiet times, over all nodes: 0.15 for 15
- *     %
- * @param nodeRise the same at a single node, of which fewer reads are known
+ * Controls when and how far background work is throttled.
+ * @param floor fraction of the budget that is available at any read latency; above 0 and at most 1
+ * @param clusterRise tolerated cluster-wide rise of read latency over its baseline; 0.15 means 15 %
+ * @param nodeRise tolerated rise on a single node, which has fewer samples
  */
 public record PaceLimits(double floor, double clusterRise, double nodeRise) {
-    /** An eighth: a node that is lost is rebuilt in hours instead of one, not in days. */
+    /**
+ * With a floor of one eighth, rebuilding a lost node takes hours instead of one hour, but not days.
+ */
     public static final PaceLimits DEFAULT = of(0.125);
 
     public PaceLimits {
         if (!(floor > 0 && floor <= 1) || !(clusterRise > 0) || !(nodeRise > 0)) {
-            throw new IllegalArgumentException("expected positive shares: " + this);
+            throw new IllegalArgumentException("expected a floor in (0, 1] and positive latency rises: " + this);
         }
     }
 
-    /** With the usual rises. */
+    /**
+ * Returns limits with the default latency tolerances.
+ */
     public static PaceLimits of(double floor) {
         return new PaceLimits(floor, 0.15, 1);
     }

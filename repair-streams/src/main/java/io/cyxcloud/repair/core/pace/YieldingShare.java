@@ -3,32 +3,35 @@ package io.cyxcloud.repair.core.pace;
 import java.util.Arrays;
 
 /**
- * The share of a budget that leaves reads as they are: it grows by steps while they take no longer
- * than in quiet times, and falls by a factor when they do (additive increase, multiplicative
- * decrease, as TCP shares a link).
- *
- * <p>Quiet is the best minute of the last ten, of those in which there were reads, as in
- * delay-based congestion control (LEDBAT, RFC 6817): so a load that others bring is learned within
- * ten minutes, and background work makes way until then. Until a minute has passed nothing is
- * known, and nothing slowed. Mutable, for one thread; time comes in as an argument.
+ * Adapts a budget fraction to read latency by additive increase and multiplicative decrease, as in TCP. The fraction grows while latency stays near its baseline and shrinks when latency rises.
+ * 
+ * <p>The baseline is the best of the last ten minutes that had reads, as in delay-based congestion control (LEDBAT, RFC 6817). A lasting foreground load thus becomes the baseline within ten minutes, and background work yields until then. Nothing is throttled in the first minute. Not thread-safe; the caller supplies the time.
  */
 final class YieldingShare {
-    /** From one step to the next; enough heartbeats that a single late one changes nothing. */
+    /**
+ * Interval between adjustments. It spans enough heartbeats that one late heartbeat has no effect.
+ */
     static final long STEP_MS = 2_000;
 
     private static final long MINUTE_MS = 60_000;
     private static final int MINUTES = 10;
 
-    /** In a step; of fewer the slowest says nothing. */
+    /**
+ * Minimum reads per step for the tail latency to be meaningful.
+ */
     private static final long READS_MIN = 20;
 
-    /** What nobody notices behind a network, whatever share of a short read it is. */
+    /**
+ * A latency rise that clients cannot notice over a network, however large it is in relative terms.
+ */
     private static final double SLACK_US = 500;
 
     private static final double RISE = 1.0 / 16;
     private static final double FALL = 0.7;
 
-    /** Of the newest step in what counts as the time that reads take: some 8 s. */
+    /**
+ * Weight of the newest step in the moving average of latency, which spans about 8 s.
+ */
     private static final double NEWEST = 0.25;
 
     private final double floor;
@@ -50,7 +53,9 @@ final class YieldingShare {
         Arrays.fill(minutes, Double.POSITIVE_INFINITY);
     }
 
-    /** So many reads took so long, at the 99th percentile. */
+    /**
+ * Records a number of reads and their 99th percentile latency.
+ */
     void heard(long reads, long p99Us, long atMs) {
         advance(atMs);
         stepSum += (double) reads * p99Us;
@@ -58,7 +63,7 @@ final class YieldingShare {
     }
 
     private void advance(long atMs) {
-        if (stepEndMs == 0 || atMs < stepEndMs - MINUTE_MS) { // or the clock was set back
+        if (stepEndMs == 0 || atMs < stepEndMs - MINUTE_MS) { // first sample, or the clock was set back
             stepEndMs = atMs + STEP_MS;
             minuteEndMs = atMs + MINUTE_MS;
         }
@@ -77,7 +82,7 @@ final class YieldingShare {
 
     private void step() {
         if (stepReads < READS_MIN) {
-            share = Math.min(1, share * 2); // nobody is there to suffer
+            share = Math.min(1, share * 2); // too few reads to protect
             nowUs = 0;
         } else {
             double stepUs = stepSum / stepReads;
@@ -95,12 +100,16 @@ final class YieldingShare {
         return share;
     }
 
-    /** What reads take now; 0 while there are none. */
+    /**
+ * Returns the current read latency, or 0 without reads.
+ */
     double nowUs() {
         return nowUs;
     }
 
-    /** What they take in quiet times; infinite until that is known. */
+    /**
+ * Returns the baseline latency, or infinity until it is known.
+ */
     double quietUs() {
         return Arrays.stream(minutes).min().orElse(Double.POSITIVE_INFINITY);
     }

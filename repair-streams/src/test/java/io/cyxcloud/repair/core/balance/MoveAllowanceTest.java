@@ -28,18 +28,20 @@ class MoveAllowanceTest {
                 NodeHealth.HEALTHY);
     }
 
-    /** Whatever the shards' sizes: in each hour of five, begun at each minute. */
+    /**
+ * Checks every one-hour window of five hours, at one-minute offsets, with random shard sizes.
+ */
     @Test
     void aNodeThatHasWorkMovesItsBudgetWithinATenth() {
         long seed = Long.getLong("seed", System.nanoTime());
         Random random = new Random(seed);
         MoveAllowance allowance = new MoveAllowance(BYTES_PER_HOUR, BYTES_PER_HOUR);
         int hour = HOUR_S * STEPS_PER_SECOND;
-        long[] movedBytes = new long[5 * hour + 1]; // until the step
+        long[] movedBytes = new long[5 * hour + 1]; // cumulative, by step
         long nowMs = 1_700_000_000_000L;
         allowance.advance(nowMs, Pace.FULL);
         for (int step = 0; step < 5 * hour; step++) {
-            nowMs += 100 + random.nextInt(200); // steps are not on time
+            nowMs += 100 + random.nextInt(200); // steps are irregular
             allowance.advance(nowMs, Pace.FULL);
             movedBytes[step + 1] = movedBytes[step];
             while (allowance.has(NODE)) {

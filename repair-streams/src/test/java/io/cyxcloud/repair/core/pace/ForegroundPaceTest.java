@@ -9,7 +9,9 @@ import io.cyxcloud.events.value.NodeLocation;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Nodes whose reads take longer the more of its budget background work uses; with noise. */
+/**
+ * Simulates nodes whose noisy read latency rises with the budget fraction that background work uses.
+ */
 class ForegroundPaceTest {
     private static final int NODES = 14;
     private static final long QUIET_US = 4_000;
@@ -20,15 +22,16 @@ class ForegroundPaceTest {
     private final ForegroundPace foreground = new ForegroundPace(PaceLimits.DEFAULT);
     private long nowMs = 1_700_000_000_000L;
 
-    /** What is measured over some seconds: the mean time of reads, and of the share. */
+    /**
+ * Mean read latency and mean throttle fraction over a period.
+ */
     private record Seen(double us, double share) {}
 
     /**
-     * Lets time pass.
-     *
-     * @param reads of a node and second
-     * @param rise how much longer reads take with all of the budget: 1 for twice as long
-     */
+ * Simulates a period of heartbeats.
+ * @param reads reads per node and second
+ * @param rise relative latency increase at the full budget; 1 doubles the latency
+ */
     private Seen pass(int seconds, int reads, double rise) {
         return pass(seconds, reads, rise, 1);
     }

@@ -13,19 +13,19 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** AccessControlPolicy documents. */
+/**
+ * Parses and writes AccessControlPolicy documents.
+ */
 public final class AclGrammar {
     private static final String ROOT = "AccessControlPolicy";
 
     private AclGrammar() {}
 
     /**
-     * Reads a document.
-     *
-     * @param owner of what the list is for; no list gives that away
-     * @throws io.cyxcloud.s3.core.S3Exception MalformedXML, AccessDenied, InvalidRequest,
-     *     InvalidArgument, UnresolvableGrantByEmailAddress
-     */
+ * Parses an AccessControlPolicy.
+ * @param owner the resource's owner, which an ACL cannot change
+ * @throws io.cyxcloud.s3.core.S3Exception MalformedXML, AccessDenied, InvalidRequest, InvalidArgument, UnresolvableGrantByEmailAddress
+ */
     public static AccessList parse(byte[] document, String owner) {
         XmlElement policy = XmlElement.parse(document, ROOT);
         XmlElement list = policy.child("AccessControlList");
@@ -41,12 +41,10 @@ public final class AclGrammar {
     }
 
     /**
-     * Reads the grants in an element.
-     *
-     * @param owner of what they are for
-     * @throws io.cyxcloud.s3.core.S3Exception MalformedXML, InvalidArgument,
-     *     UnresolvableGrantByEmailAddress
-     */
+ * Parses the Grant children of an element.
+ * @param owner the resource's owner
+ * @throws io.cyxcloud.s3.core.S3Exception MalformedXML, InvalidArgument, UnresolvableGrantByEmailAddress
+ */
     public static List<Grant> grants(XmlElement list, String owner) {
         return list.all("Grant").stream().map(grant -> grant(grant, owner)).toList();
     }
@@ -87,10 +85,9 @@ public final class AclGrammar {
     }
 
     /**
-     * The list as a document, groups first.
-     *
-     * @param names of owners, by their ids
-     */
+ * Returns the ACL as an XML document, with group grants first.
+ * @param names looks up owners by id
+ */
     public static String document(AccessList list, Function<String, Owner> names) {
         Owner owner = names.apply(list.owner());
         XmlWriter xml =
@@ -102,10 +99,9 @@ public final class AclGrammar {
     }
 
     /**
-     * Writes grants, those to groups first.
-     *
-     * @param names of owners, by their ids
-     */
+ * Writes grants, with group grants first.
+ * @param names looks up owners by id
+ */
     public static void write(XmlWriter xml, List<Grant> grants, Function<String, Owner> names) {
         List<Grant> ordered =
                 grants.stream()

@@ -13,11 +13,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** x-amz-acl and x-amz-grant-*: the list that a write is to have. */
+/**
+ * Parses the ACL that a write requests through x-amz-acl and x-amz-grant-*.
+ */
 public final class AclHeaders {
     private static final String CANNED = "x-amz-acl";
 
-    /** In the order in which the grants are listed. */
+    /**
+ * Sorted in the order in which the grants are listed.
+ */
     private static final SortedMap<String, Permission> GRANTS =
             Collections.unmodifiableSortedMap(
                     new TreeMap<>(
@@ -30,29 +34,33 @@ public final class AclHeaders {
 
     private AclHeaders() {}
 
-    /** Whether the headers say anything of a list. */
+    /**
+ * Returns whether any ACL header is present.
+ */
     public static boolean areGiven(Headers headers) {
         return headers.has(CANNED) || GRANTS.keySet().stream().anyMatch(headers::has);
     }
 
-    /** Whether the headers request the canned ACL {@code private} and no grants. */
+    /**
+ * Returns whether the headers request the canned ACL {@code private} and no grants.
+ */
     public static boolean isPrivate(Headers headers) {
         return CannedAcl.PRIVATE.equals(headers.first(CANNED))
                 && GRANTS.keySet().stream().noneMatch(headers::has);
     }
 
-    /** Whether an object is given to the owner of its bucket by x-amz-acl. */
+    /**
+ * Returns whether x-amz-acl is {@code bucket-owner-full-control}.
+ */
     public static boolean giveToBucketOwner(Headers headers) {
         return CannedAcl.BUCKET_OWNER_FULL_CONTROL.equals(headers.first(CANNED));
     }
 
     /**
-     * Refuses headers that ask for a list where no list counts. The bucket owner's alone is what
-     * holds there, and many clients ask for it by default.
-     *
-     * @param byOwner whether the bucket's owner sends them: then a private list is the owner's
-     * @throws io.cyxcloud.s3.core.S3Exception AccessControlListNotSupported
-     */
+ * Rejects ACL headers on a bucket with ACLs disabled. An ACL that grants access only to the bucket owner is accepted, because it changes nothing and many clients send it by default.
+ * @param byOwner whether the bucket owner sent the request, in which case {@code private} is accepted too
+ * @throws io.cyxcloud.s3.core.S3Exception AccessControlListNotSupported
+ */
     public static void requireNone(Headers headers, boolean byOwner) {
         boolean granted = GRANTS.keySet().stream().anyMatch(headers::has);
         boolean owners =
@@ -64,13 +72,11 @@ public final class AclHeaders {
     }
 
     /**
-     * The list; null when the headers say nothing of one.
-     *
-     * @param owner of what it is for
-     * @param bucketOwner the same for the list of a bucket
-     * @throws io.cyxcloud.s3.core.S3Exception InvalidRequest, InvalidArgument, NotImplemented,
-     *     UnresolvableGrantByEmailAddress
-     */
+ * Returns the requested ACL, or null if there are no ACL headers.
+ * @param owner the resource's owner
+ * @param bucketOwner the bucket's owner; equals {@code owner} for a bucket ACL
+ * @throws io.cyxcloud.s3.core.S3Exception InvalidRequest, InvalidArgument, NotImplemented, UnresolvableGrantByEmailAddress
+ */
     public static @Nullable AccessList list(Headers headers, String owner, String bucketOwner) {
         String canned = headers.first(CANNED);
         List<Grant> granted = new ArrayList<>();
@@ -86,7 +92,9 @@ public final class AclHeaders {
         return list(owner, CannedAcl.grants(canned, owner, bucketOwner));
     }
 
-    /** Of at most as many grants as there may be. */
+    /**
+ * Builds an ACL, enforcing the limit on the number of grants.
+ */
     static AccessList list(String owner, List<Grant> grants) {
         if (grants.size() > AccessList.GRANTS_MAX) {
             throw S3Error.INVALID_REQUEST.failure(
@@ -95,7 +103,9 @@ public final class AclHeaders {
         return new AccessList(owner, grants);
     }
 
-    /** {@code id="...", uri="..."}. */
+    /**
+ * Parses a grantee list of the form {@code id="...", uri="..."}.
+ */
     private static void addAll(
             List<Grant> grants, String header, Permission permission, String owner) {
         for (String item : header.split(",", -1)) {

@@ -6,7 +6,9 @@ import io.cyxcloud.s3.core.S3Error;
 import java.util.ArrayList;
 import java.util.List;
 
-/** S3's ready-made lists, by their names in x-amz-acl. */
+/**
+ * S3's canned ACLs, by their names in x-amz-acl.
+ */
 final class CannedAcl {
     static final String PRIVATE = "private";
     static final String BUCKET_OWNER_FULL_CONTROL = "bucket-owner-full-control";
@@ -14,12 +16,11 @@ final class CannedAcl {
     private CannedAcl() {}
 
     /**
-     * What a list of this name grants.
-     *
-     * @param owner of what the list is for
-     * @param bucketOwner the same for the list of a bucket
-     * @throws io.cyxcloud.s3.core.S3Exception InvalidArgument, NotImplemented
-     */
+ * Returns the grants of a canned ACL.
+ * @param owner the resource's owner
+ * @param bucketOwner the bucket's owner; equals {@code owner} for a bucket ACL
+ * @throws io.cyxcloud.s3.core.S3Exception InvalidArgument, NotImplemented
+ */
     static List<Grant> grants(String name, String owner, String bucketOwner) {
         List<Grant> grants = new ArrayList<>();
         grants.add(new Grant(owner, Permission.FULL_CONTROL));

@@ -4,7 +4,9 @@ import io.cyxcloud.events.object.Grant;
 import io.cyxcloud.s3.core.S3Error;
 import java.util.regex.Pattern;
 
-/** To whom a grant may be made, as clients name them. */
+/**
+ * Converts between the grantee names that clients send and the stored ones.
+ */
 final class Grantees {
     private static final String GROUPS = "http://acs.amazonaws.com/groups/global/";
     private static final String LOG_DELIVERY = "http://acs.amazonaws.com/groups/s3/LogDelivery";
@@ -13,11 +15,10 @@ final class Grantees {
     private Grantees() {}
 
     /**
-     * An owner by its id.
-     *
-     * @param owner an id that is one whatever it looks like: that of the configuration's key
-     * @throws io.cyxcloud.s3.core.S3Exception InvalidArgument
-     */
+ * Validates a canonical user id.
+ * @param owner an id that is accepted in any format, because the root key's id is configurable
+ * @throws io.cyxcloud.s3.core.S3Exception InvalidArgument
+ */
     static String ofId(String id, String owner) {
         if (!id.equals(owner) && !ID.matcher(id).matches()) {
             throw S3Error.INVALID_ARGUMENT
@@ -29,10 +30,9 @@ final class Grantees {
     }
 
     /**
-     * A group by its address.
-     *
-     * @throws io.cyxcloud.s3.core.S3Exception InvalidArgument
-     */
+ * Returns the group with this URI.
+ * @throws io.cyxcloud.s3.core.S3Exception InvalidArgument
+ */
     static String ofAddress(String address) {
         return switch (address) {
             case GROUPS + Grant.EVERYBODY -> Grant.EVERYBODY;
@@ -46,7 +46,9 @@ final class Grantees {
         };
     }
 
-    /** The address of a group. */
+    /**
+ * Returns the URI of a group.
+ */
     static String address(String group) {
         return group.equals(Grant.LOG_DELIVERY) ? LOG_DELIVERY : GROUPS + group;
     }

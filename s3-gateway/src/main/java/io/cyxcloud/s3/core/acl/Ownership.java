@@ -6,13 +6,21 @@ import io.cyxcloud.s3.core.XmlWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Whose the objects of a bucket are, and whether access control lists count in it. */
+/**
+ * S3 Object Ownership, which determines who owns a bucket's objects and whether ACLs apply.
+ */
 public enum Ownership {
-    /** All are the bucket owner's, and no list counts. */
+    /**
+ * The bucket owner owns all objects, and ACLs are disabled.
+ */
     BUCKET_OWNER_ENFORCED("BucketOwnerEnforced"),
-    /** The bucket owner's where the writer gives them away, else the writer's. */
+    /**
+ * The bucket owner owns objects written with {@code bucket-owner-full-control}, and the writer owns the rest.
+ */
     BUCKET_OWNER_PREFERRED("BucketOwnerPreferred"),
-    /** The writer's. */
+    /**
+ * The writer owns the object.
+ */
     OBJECT_WRITER("ObjectWriter");
 
     private static final String ROOT = "OwnershipControls";
@@ -23,12 +31,13 @@ public enum Ownership {
         this.wireName = wireName;
     }
 
-    /** Whether access control lists count. */
     public boolean listsCount() {
         return this != BUCKET_OWNER_ENFORCED;
     }
 
-    /** By S3's name; null when there is none of that name. */
+    /**
+ * Returns the setting with this S3 name, or null if there is none.
+ */
     public static @Nullable Ownership of(@Nullable String wireName) {
         for (Ownership ownership : values()) {
             if (ownership.wireName.equals(wireName)) {
@@ -39,10 +48,9 @@ public enum Ownership {
     }
 
     /**
-     * Reads an OwnershipControls document.
-     *
-     * @throws io.cyxcloud.s3.core.S3Exception MalformedXML
-     */
+ * Parses an OwnershipControls document.
+ * @throws io.cyxcloud.s3.core.S3Exception MalformedXML
+ */
     public static Ownership parse(byte[] document) {
         List<XmlElement> rules = XmlElement.parse(document, ROOT).all("Rule");
         Ownership found =
@@ -53,7 +61,9 @@ public enum Ownership {
         return found;
     }
 
-    /** As a document. */
+    /**
+ * Returns the setting as an OwnershipControls document.
+ */
     public String document() {
         return XmlWriter.document(ROOT).open("Rule").text("ObjectOwnership", wireName).finish();
     }

@@ -83,7 +83,9 @@ public record ApiOperation(
         }
     }
 
-    /** Whether this is a write that has no request body. */
+    /**
+ * Returns whether this is a write that has no request body.
+ */
     public boolean rejectsBody() {
         return !route.isRead() && members.find("content-md5") == null;
     }

@@ -23,7 +23,9 @@ final class CommonMembers {
 
     static final Members AS_OF = NONE.implemented("x-cyx-as-of ?asOf");
 
-    /** Defining {@code content-md5} is what marks an operation as having a body. */
+    /**
+ * An operation accepts a body if and only if it defines {@code content-md5}.
+ */
     static final Members BODY = NONE.implemented("content-md5 x-amz-decoded-content-length");
 
     static final String OTHER_CHECKSUMS_REASON = "Use CRC32, CRC32C, CRC64NVME, SHA1 or SHA256.";

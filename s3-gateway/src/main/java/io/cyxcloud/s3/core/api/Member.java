@@ -12,7 +12,9 @@ import java.util.List;
  * @param repeatable whether it may occur more than once: a list header or a repeated element
  */
 public record Member(Support support, String reason, List<String> values, boolean repeatable) {
-    /** What happens to a request that contains the member. */
+    /**
+ * How a request that contains the member is treated.
+ */
     public enum Support {
         /** A handler acts on it. A value outside {@link #values} is invalid (400). */
         IMPLEMENTED,

@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
  * {@code names} are separated by white space. A trailing {@code *} marks a repeatable member.
  */
 public final class Members {
-    /** Stands for every header that starts with it. */
+    /**
+ * Matches every header with this prefix.
+ */
     public static final String USER_METADATA = "x-amz-meta-";
 
     static final Members NONE = new Members(Map.of());
@@ -37,17 +39,23 @@ public final class Members {
                         .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** The member with this name, or null if the operation does not define it. */
+    /**
+ * Returns the member with this name, or null if the operation does not define it.
+ */
     public @Nullable Member find(String name) {
         return byName.get(name.startsWith(USER_METADATA) ? USER_METADATA : name);
     }
 
-    /** Whether the XML element with this path contains other elements instead of text. */
+    /**
+ * Returns whether the XML element with this path contains other elements instead of text.
+ */
     public boolean hasChildren(String path) {
         return parents.contains(path);
     }
 
-    /** All members, sorted by name. */
+    /**
+ * Returns all members, sorted by name.
+ */
     public SortedMap<String, Member> all() {
         return Collections.unmodifiableSortedMap(new TreeMap<>(byName));
     }
@@ -62,7 +70,9 @@ public final class Members {
         return with(names, Support.IMPLEMENTED, "");
     }
 
-    /** Implemented Booleans: a typing error must not be read as false. */
+    /**
+ * Declares implemented Boolean members. Values are validated, so that a typo is not read as false.
+ */
     Members flags(String names) {
         return with(names, Support.IMPLEMENTED, "", "true", "false");
     }
@@ -75,12 +85,16 @@ public final class Members {
         return with(names, Support.IGNORED, reason);
     }
 
-    /** Accepted only with values that describe what the gateway does anyway. */
+    /**
+ * Declares a member that is accepted only with values that match the gateway's fixed behavior.
+ */
     Members ignoredIf(String name, String reason, String... values) {
         return with(name, Support.IGNORED, reason, values);
     }
 
-    /** A rejected XML element includes its descendants. */
+    /**
+ * Declares rejected members. A rejected XML element includes its descendants.
+ */
     Members rejected(String names, String reason) {
         return with(names, Support.REJECTED, reason);
     }
@@ -89,7 +103,9 @@ public final class Members {
         return with(names, Support.REJECTED_BY_PARSER, reason);
     }
 
-    /** Implemented XML elements, written as a tree: {@code Tagging(TagSet(Tag*(Key Value)))}. */
+    /**
+ * Declares implemented XML elements, written as a tree: {@code Tagging(TagSet(Tag*(Key Value)))}.
+ */
     Members document(String tree) {
         StringBuilder names = new StringBuilder();
         String parent = "";

@@ -30,12 +30,16 @@ public record Route(
                 words.length > 2 ? words[2] : null);
     }
 
-    /** Whether the method leaves all state unchanged. */
+    /**
+ * Returns whether the HTTP method is read-only.
+ */
     public boolean isRead() {
         return method.equals("GET") || method.equals("HEAD");
     }
 
-    /** Whether a request with this method and path has the required query and header. */
+    /**
+ * Returns whether a request with this method and path has the required query and header.
+ */
     boolean matches(RequestHead head) {
         for (Query.Parameter selector : selectors) {
             String value = head.query().first(selector.name());

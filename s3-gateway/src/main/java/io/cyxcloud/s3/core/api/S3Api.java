@@ -34,7 +34,9 @@ public final class S3Api {
             OPERATIONS.stream()
                     .collect(Collectors.toUnmodifiableMap(ApiOperation::name, api -> api));
 
-    /** By method and path, most specific route first. */
+    /**
+ * Operations by method and path, most specific route first.
+ */
     private static final Map<String, List<ApiOperation>> BY_TARGET =
             OPERATIONS.stream()
                     .sorted(Comparator.comparingInt(api -> -api.route().specificity()))
@@ -80,10 +82,9 @@ public final class S3Api {
     }
 
     /**
-     * The operation with this SDK name.
-     *
-     * @throws IllegalArgumentException if there is none
-     */
+ * Returns the operation with this SDK name.
+ * @throws IllegalArgumentException if there is none
+ */
     public static ApiOperation named(String name) {
         ApiOperation api = BY_NAME.get(name);
         if (api == null) {
@@ -92,7 +93,9 @@ public final class S3Api {
         return api;
     }
 
-    /** The name of the first query parameter that is a sub-resource, or null. */
+    /**
+ * Returns the name of the first query parameter that is a sub-resource, or null.
+ */
     public static @Nullable String subresource(Query query) {
         for (Query.Parameter parameter : query.parameters()) {
             if (SUBRESOURCES.contains(parameter.name())) {
@@ -102,7 +105,9 @@ public final class S3Api {
         return null;
     }
 
-    /** Whether a read that ignored this query parameter would return the wrong thing. */
+    /**
+ * Returns whether a read that ignored this query parameter would return the wrong data.
+ */
     static boolean changesRead(String parameter) {
         return SUBRESOURCES.contains(parameter)
                 || parameter.equals("asOf")

@@ -17,13 +17,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields before the file of a form, names in lower case. A form that says something twice is
- * refused.
+ * The fields that precede the file in a POST Object form. Names are in lower case. Duplicate fields are rejected.
  */
 public final class PostFields {
     private static final String FILENAME = "${filename}";
 
-    /** Fields that are the headers of a PutObject by another name, or by the same. */
+    /**
+ * Matches the fields that map to a PutObject header of the same name.
+ */
     private static final Pattern HEADER =
             Pattern.compile(
                     "cache-control|content-(disposition|encoding|language|md5|range|type)|expires"
@@ -47,24 +48,22 @@ public final class PostFields {
         private final SortedMap<String, String> values = new TreeMap<>();
 
         /**
-         * Adds a field.
-         *
-         * @throws io.cyxcloud.s3.core.S3Exception InvalidArgument when the form has it already
-         */
+ * Adds a field.
+ * @throws io.cyxcloud.s3.core.S3Exception InvalidArgument if the form already has this field
+ */
         public void add(String name, String value) {
             String lower = name.toLowerCase(Locale.ROOT);
             if (values.putIfAbsent(lower, value) != null) {
                 throw S3Error.INVALID_ARGUMENT
-                        .failure("POST requires exactly one field of a name")
+                        .failure("Each POST form field may appear only once.")
                         .with("ArgumentName", lower);
             }
         }
 
         /**
-         * The fields, with the file's name where the key asks for it.
-         *
-         * @param filename as the client calls the file; its folder is left out
-         */
+ * Builds the fields, substituting the file name for its placeholder in the key.
+ * @param filename the client's file name; any directory part is dropped
+ */
         public PostFields build(String filename) {
             String base = filename.substring(filename.lastIndexOf('/') + 1);
             base = base.substring(base.lastIndexOf('\\') + 1);
@@ -76,7 +75,9 @@ public final class PostFields {
         }
     }
 
-    /** A field's value, or null. */
+    /**
+ * Returns a field's value, or null if it is absent.
+ */
     public @Nullable String first(String name) {
         return values.get(name);
     }
@@ -85,16 +86,17 @@ public final class PostFields {
         return values.containsKey(name);
     }
 
-    /** In alphabetical order. */
+    /**
+ * Returns all fields in alphabetical order.
+ */
     public SortedMap<String, String> all() {
         return values;
     }
 
     /**
-     * A field that must be there.
-     *
-     * @throws io.cyxcloud.s3.core.S3Exception InvalidArgument
-     */
+ * Returns the value of a required field.
+ * @throws io.cyxcloud.s3.core.S3Exception InvalidArgument if the field is absent or empty
+ */
     public String required(String name) {
         String value = values.get(name);
         if (value == null || value.isEmpty()) {
@@ -110,12 +112,9 @@ public final class PostFields {
     }
 
     /**
-     * The headers of the PutObject that the form stands for, with those of the request that say
-     * where it comes from.
-     *
-     * @throws io.cyxcloud.s3.core.S3Exception InvalidArgument for what no header can carry, and
-     *     what {@link Tagging#parse} refuses
-     */
+ * Returns the headers of the equivalent PutObject request, including the POST request's Host, Referer, User-Agent and Origin.
+ * @throws io.cyxcloud.s3.core.S3Exception InvalidArgument if a field is not a valid header, or any error from {@link Tagging#parse}
+ */
     public Headers headers(Headers ofRequest) {
         Map<String, String> headers = new TreeMap<>();
         for (String name : new String[] {"host", "referer", "user-agent", "origin"}) {
@@ -168,7 +167,7 @@ public final class PostFields {
         if (!HEADER_NAME.matcher(name).matches()
                 || value.chars().anyMatch(c -> c < 0x20 || c == 0x7f)) {
             throw S3Error.INVALID_ARGUMENT
-                    .failure("A field's name or value cannot be carried by a header")
+                    .failure("The name or value of a form field is not valid in an HTTP header.")
                     .with("ArgumentName", name);
         }
     }

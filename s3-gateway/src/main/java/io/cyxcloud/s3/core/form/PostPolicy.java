@@ -20,19 +20,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the signer of a form allows to be sent with it.
- *
- * @param expiresMs Unix ms; the last moment at which it holds
- * @param sizes what the file may come to
- * @see <a
- *     href="https://docs.aws.amazon.com/AmazonS3/latest/API/sigv4-HTTPPOSTConstructPolicy.html">POST
- *     policy</a>
+ * The signed policy that restricts the contents of a POST Object form.
+ * @param expiresMs the last time at which the policy is valid, in Unix ms
+ * @param sizes the allowed file size
+ * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/sigv4-HTTPPOSTConstructPolicy.html">POST policy</a>
  */
 public record PostPolicy(long expiresMs, List<Condition> conditions, SizeRange sizes) {
-    /** S3's limit of a single upload, by a form as by PutObject. */
+    /**
+ * S3's size limit for a single upload, by POST or PutObject.
+ */
     private static final long FILE_BYTES_MAX = 5L << 30;
 
-    /** Sizes in bytes, both inclusive. */
+    /**
+ * A range of sizes in bytes. Both bounds are inclusive.
+ */
     public record SizeRange(long min, long max) {
         public static final SizeRange ANY = new SizeRange(0, FILE_BYTES_MAX);
 
@@ -44,11 +45,10 @@ public record PostPolicy(long expiresMs, List<Condition> conditions, SizeRange s
     }
 
     /**
-     * What a field must be.
-     *
-     * @param field lower case
-     * @param prefix whether the value need only begin so
-     */
+ * A constraint on one form field.
+ * @param field the field name in lower case
+ * @param prefix true for a prefix match, false for an exact match
+ */
     public record Condition(String field, boolean prefix, String value) {
         boolean holds(@Nullable String actual) {
             return prefix ? (actual == null ? "" : actual).startsWith(value) : value.equals(actual);
@@ -60,11 +60,15 @@ public record PostPolicy(long expiresMs, List<Condition> conditions, SizeRange s
         }
     }
 
-    /** Fields that no condition need name: they are the proof itself, or mean nothing. */
+    /**
+ * Fields that need no condition: the policy, its signature and the file.
+ */
     private static final Set<String> UNCONDITIONAL =
             Set.of("policy", "x-amz-signature", "signature", "awsaccesskeyid", "file");
 
-    /** What means nothing, and what only refuses bytes that are not those of the file. */
+    /**
+ * Prefixes of fields that need no condition: ignored fields, and checksums, which can only cause a corrupt file to be rejected.
+ */
     private static final List<String> UNCONDITIONAL_PREFIXES =
             List.of("x-ignore-", "x-amz-checksum-");
 
@@ -79,11 +83,10 @@ public record PostPolicy(long expiresMs, List<Condition> conditions, SizeRange s
     }
 
     /**
-     * Reads a policy.
-     *
-     * @param base64 as it is in the form
-     * @throws S3Exception InvalidPolicyDocument
-     */
+ * Parses a policy.
+ * @param base64 the value of the form's policy field
+ * @throws S3Exception InvalidPolicyDocument
+ */
     public static PostPolicy parse(String base64) {
         JsonNode root;
         try {
@@ -91,7 +94,7 @@ public record PostPolicy(long expiresMs, List<Condition> conditions, SizeRange s
         } catch (JsonProcessingException | IllegalArgumentException e) {
             throw invalid("Invalid JSON.");
         } catch (IOException e) {
-            throw new IllegalStateException(e); // it is read from memory
+            throw new IllegalStateException(e); // unreachable: the input is in memory
         }
         if (root == null || !root.isObject()) {
             throw invalid("Invalid JSON.");
@@ -100,11 +103,10 @@ public record PostPolicy(long expiresMs, List<Condition> conditions, SizeRange s
     }
 
     /**
-     * Holds a form against the policy.
-     *
-     * @param bucket to which it is sent
-     * @throws S3Exception AccessDenied
-     */
+ * Checks a form against this policy.
+ * @param bucket the bucket that the form was posted to
+ * @throws S3Exception AccessDenied
+ */
     public void check(PostFields fields, String bucket, long nowMs) {
         if (nowMs > expiresMs) {
             throw refused("Policy expired.");

@@ -15,22 +15,18 @@ import java.util.Arrays;
 import java.util.Base64;
 
 /**
- * Whose a form is: its policy, in Base64 as it was sent, is what is signed. Signatures of version 2
- * are taken in forms, and in forms only, since S3 takes them there and pages still send them.
- *
- * @param regions scopes must name one of them
+ * Authenticates a POST Object form. The string to sign is the Base64 policy exactly as sent. Signature Version 2 is accepted in forms only, because S3 accepts it there and web pages still use it.
+ * @param regions the regions that a credential scope may name
  */
 public record PostSignature(Regions regions) {
     private static final String POLICY = "policy";
     private static final String TOKEN = "x-amz-security-token";
 
     /**
-     * Verifies a form; from nobody in particular when it claims no signature.
-     *
-     * @param nowMs Unix ms
-     * @throws S3Exception InvalidArgument, InvalidAccessKeyId, SignatureDoesNotMatch, InvalidToken,
-     *     ExpiredToken
-     */
+ * Verifies a form's signature. An unsigned form is anonymous.
+ * @param nowMs the current time in Unix ms
+ * @throws S3Exception InvalidArgument, InvalidAccessKeyId, SignatureDoesNotMatch, InvalidToken, ExpiredToken
+ */
     public Authentication authenticate(PostFields fields, Credentials credentials, long nowMs) {
         if (fields.has("x-amz-algorithm")
                 || fields.has("x-amz-signature")
@@ -41,7 +37,7 @@ public record PostSignature(Regions regions) {
             return ofVersion2(fields, credentials, nowMs);
         }
         if (fields.has(POLICY)) {
-            fields.required("x-amz-signature"); // a policy of nobody's says nothing
+            fields.required("x-amz-signature"); // a policy without a signature is rejected
         }
         return new Authentication.Anonymous(new PayloadMode.Unsigned());
     }
@@ -66,7 +62,7 @@ public record PostSignature(Regions regions) {
         if (AmzDate.parse(date) == null || !date.startsWith(scope.date())) {
             throw invalid(
                     "x-amz-date",
-                    "It must be yyyyMMdd'T'HHmmss'Z', of the date in x-amz-credential");
+                    "It must be yyyyMMdd'T'HHmmss'Z' and match the date in x-amz-credential");
         }
         String accessKey = String.join("/", Arrays.copyOf(parts, parts.length - 4));
         Credential credential = credentials.require(accessKey, fields.first(TOKEN), nowMs);

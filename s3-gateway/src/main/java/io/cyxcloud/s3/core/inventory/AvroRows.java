@@ -8,7 +8,9 @@ import org.apache.avro.generic.GenericData;
 import org.apache.avro.generic.GenericRecord;
 import org.jspecify.annotations.Nullable;
 
-/** The lines of an inventory as Avro records: the same columns, null where a line has nothing. */
+/**
+ * Converts inventory entries to Avro records. The columns match the CSV format; empty values become null.
+ */
 public final class AvroRows {
     private static final Set<String> NUMBERS = Set.of("Size");
     private static final Set<String> TRUTHS =
@@ -36,7 +38,6 @@ public final class AvroRows {
         return schema;
     }
 
-    /** The record of an object. */
     public GenericRecord row(InventoryEntry entry) {
         List<String> values = inventory.values(entry);
         GenericRecord row = new GenericData.Record(schema);

@@ -9,9 +9,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The inventories that a bucket wants, by id. */
+/**
+ * The inventory configurations of a bucket, by id.
+ */
 public record BucketInventories(SortedMap<String, Kept> byId) {
-    /** S3 has 1,000, a hundred a page. */
+    /**
+ * S3 allows 1,000 and lists 100 per page.
+ */
     public static final int COUNT_MAX = 100;
 
     public static final BucketInventories NONE = new BucketInventories(new TreeMap<>());
@@ -19,12 +23,13 @@ public record BucketInventories(SortedMap<String, Kept> byId) {
     private static final String ROOT = "BucketInventories";
 
     /**
-     * A configuration.
-     *
-     * @param sinceMs when it was put, Unix ms: the first inventory is as of then
-     */
+ * A configuration with the time at which it was stored.
+ * @param sinceMs the time of the PUT in Unix ms, which is also the first report's snapshot time
+ */
     public record Kept(InventoryConfiguration configuration, long sinceMs) {
-        /** As of when the last inventory is due, Unix ms. */
+        /**
+ * Returns the snapshot time of the latest report that is due, in Unix ms.
+ */
         public long dueMs(long nowMs) {
             return Math.max(sinceMs, configuration.frequency().lastMs(nowMs));
         }
@@ -42,7 +47,9 @@ public record BucketInventories(SortedMap<String, Kept> byId) {
         return new BucketInventories(all);
     }
 
-    /** As the bucket's setting has it; null for none. */
+    /**
+ * Encodes the configurations as a bucket setting, or returns null if there are none.
+ */
     public @Nullable Bytes kept() {
         if (byId.isEmpty()) {
             return null;
@@ -56,7 +63,9 @@ public record BucketInventories(SortedMap<String, Kept> byId) {
         return Bytes.copyOf(xml.finish().getBytes(StandardCharsets.UTF_8));
     }
 
-    /** What {@link #kept} gave; null for none. */
+    /**
+ * Decodes the output of {@link #kept}. Null means no configurations.
+ */
     public static BucketInventories read(@Nullable Bytes kept) {
         if (kept == null) {
             return NONE;
@@ -66,7 +75,7 @@ public record BucketInventories(SortedMap<String, Kept> byId) {
             XmlElement document = one.child(InventoryConfiguration.ROOT);
             String sinceMs = one.childText("SinceMs");
             if (document == null || sinceMs == null) {
-                throw new IllegalStateException("no configuration of an inventory: " + one);
+                throw new IllegalStateException("malformed stored inventory configuration: " + one);
             }
             InventoryConfiguration configuration = InventoryConfiguration.of(document);
             all.put(configuration.id(), new Kept(configuration, Long.parseLong(sinceMs)));
@@ -74,7 +83,9 @@ public record BucketInventories(SortedMap<String, Kept> byId) {
         return new BucketInventories(all);
     }
 
-    /** The answer to ListBucketInventoryConfigurations: all at once. */
+    /**
+ * Returns the ListBucketInventoryConfigurations response as a single page.
+ */
     public String list() {
         XmlWriter xml = XmlWriter.document("ListInventoryConfigurationsResult");
         for (Map.Entry<String, Kept> entry : byId.entrySet()) {

@@ -2,11 +2,15 @@ package io.cyxcloud.s3.core.inventory;
 
 import io.cyxcloud.s3.core.S3Error;
 
-/** In what format an inventory's files are. */
+/**
+ * The format of an inventory report's data files.
+ */
 public enum FileFormat {
     CSV("CSV", ".csv.gz", "application/gzip"),
 
-    /** Not one of S3's: with types, and a schema in each file. */
+    /**
+ * An extension to S3: typed columns, with the schema in each file.
+ */
     AVRO("Avro", ".avro", "application/avro");
 
     private final String text;
@@ -24,17 +28,18 @@ public enum FileFormat {
             case "CSV" -> CSV;
             case "Avro" -> AVRO;
             case "ORC", "Parquet" ->
-                    throw S3Error.NOT_IMPLEMENTED.failure("Inventories are made as CSV and Avro");
+                    throw S3Error.NOT_IMPLEMENTED.failure("Only the CSV and Avro inventory formats are supported.");
             default -> throw S3Error.MALFORMED_XML.failure();
         };
     }
 
-    /** As configurations and manifests have it. */
+    /**
+ * Returns the name used in configurations and manifests.
+ */
     String text() {
         return text;
     }
 
-    /** Of file names. */
     String ending() {
         return ending;
     }

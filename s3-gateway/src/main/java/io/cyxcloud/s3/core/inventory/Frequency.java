@@ -1,9 +1,13 @@
 package io.cyxcloud.s3.core.inventory;
 
-/** How often an inventory is made. */
+/**
+ * How often an inventory report is generated.
+ */
 enum Frequency {
     DAILY("Daily", 0, 1),
-    /** On Sundays; the first one of all was the fourth day of 1970. */
+    /**
+ * On Sundays. The first Sunday of the Unix epoch was 4 January 1970.
+ */
     WEEKLY("Weekly", 3, 7);
 
     private static final long DAY_MS = 24 * 3_600_000L;
@@ -22,7 +26,9 @@ enum Frequency {
         return text;
     }
 
-    /** The midnight (UTC) whose inventory is the last that is due; times are Unix ms. */
+    /**
+ * Returns the latest midnight (UTC) at which a report was due. Times are in Unix ms.
+ */
     long lastMs(long nowMs) {
         return nowMs - Math.floorMod(nowMs - firstMs, everyMs);
     }

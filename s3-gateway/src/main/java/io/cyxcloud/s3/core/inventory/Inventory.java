@@ -14,11 +14,9 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * An inventory of a bucket as it was at a time: what its files are called and what is in them, as
- * S3 has it.
- *
- * @param owner id of the bucket's owner
- * @param atMs Unix ms
+ * An inventory report of a bucket at a point in time. Defines the report's file names and contents in S3's layout.
+ * @param owner the id of the bucket owner
+ * @param atMs the snapshot time in Unix ms
  */
 public record Inventory(
         String bucket, String owner, InventoryConfiguration configuration, long atMs) {
@@ -27,23 +25,25 @@ public record Inventory(
     private static final String FORMAT_VERSION = "2016-11-30";
 
     /**
-     * A file with lines.
-     *
-     * @param md5 in hex
-     */
+ * A file of report rows.
+ * @param md5 the file's MD5 in hex
+ */
     public record DataFile(String key, long sizeBytes, String md5) {}
 
-    /** The key of a file with lines. */
     public String dataKey(String unique) {
         return folder() + "data/" + unique + configuration.format().ending();
     }
 
-    /** The key of the object that is written last: with it the inventory is there. */
+    /**
+ * Returns the key of the manifest. It is written last and marks the report as complete.
+ */
     public String manifestKey() {
         return folder() + moment() + "/manifest.json";
     }
 
-    /** The key of the manifest's MD5, in hex. */
+    /**
+ * Returns the key of the object that holds the manifest's MD5 in hex.
+ */
     public String checksumKey() {
         return folder() + moment() + "/manifest.checksum";
     }
@@ -58,7 +58,9 @@ public record Inventory(
         return parent + bucket + "/" + configuration.id() + "/";
     }
 
-    /** The line of an object, with its end. */
+    /**
+ * Returns the CSV row of an entry, including the line terminator.
+ */
     public String line(InventoryEntry entry) {
         List<String> values = values(entry);
         values.set(1, UriCodec.encodePath(entry.key()));
@@ -67,7 +69,9 @@ public record Inventory(
                 .collect(Collectors.joining(",", "", "\n"));
     }
 
-    /** What an object's line has in each column; empty for nothing. */
+    /**
+ * Returns the entry's value for each column. Absent values are empty strings.
+ */
     List<String> values(InventoryEntry entry) {
         List<String> values = new ArrayList<>();
         values.add(bucket);
@@ -91,7 +95,9 @@ public record Inventory(
         return names;
     }
 
-    /** The manifest, which names all files. */
+    /**
+ * Returns the JSON manifest that lists the data files.
+ */
     public String manifest(List<DataFile> files) {
         ObjectNode manifest = new ObjectMapper().createObjectNode();
         manifest.put("sourceBucket", bucket)

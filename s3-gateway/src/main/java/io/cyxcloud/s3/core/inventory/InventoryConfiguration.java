@@ -10,15 +10,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An inventory that a bucket wants of itself.
- *
- * @param id names it among those of the bucket
- * @param account that the client says the target bucket is of; only told again
- * @param format of the files with what there is
- * @param targetPrefix of the keys of what is delivered; null for none
- * @param prefix only keys that begin so; null for all
- * @param allVersions whether versions that are not current are in it, and delete markers
- * @param fields in the order of S3's
+ * One inventory configuration of a bucket.
+ * @param id unique within the bucket
+ * @param account the target bucket's account as given by the client; only echoed back
+ * @param format the format of the data files
+ * @param targetPrefix the key prefix of delivered reports, or null
+ * @param prefix restricts the report to keys with this prefix; null for all keys
+ * @param allVersions whether noncurrent versions and delete markers are included
+ * @param fields the optional fields, in S3's order
  */
 public record InventoryConfiguration(
         String id,
@@ -41,11 +40,9 @@ public record InventoryConfiguration(
     }
 
     /**
-     * Reads a client's document.
-     *
-     * @throws io.cyxcloud.s3.core.S3Exception MalformedXML; NotImplemented for S3's formats but
-     *     CSV, and for files under a named key
-     */
+ * Parses a request body.
+ * @throws io.cyxcloud.s3.core.S3Exception MalformedXML; NotImplemented for ORC, Parquet and SSE-KMS
+ */
     public static InventoryConfiguration parse(byte[] document) {
         return of(XmlElement.parse(document, ROOT));
     }
@@ -93,7 +90,9 @@ public record InventoryConfiguration(
         return text;
     }
 
-    /** Whether it is the first of two words. */
+    /**
+ * Returns true for {@code first} and false for {@code second}. Any other text is malformed.
+ */
     private static boolean one(String text, String first, String second) {
         if (!text.equals(first) && !text.equals(second)) {
             throw S3Error.MALFORMED_XML.failure();
@@ -114,7 +113,7 @@ public record InventoryConfiguration(
             return false;
         }
         if (encryption.child("SSE-KMS") != null) {
-            throw S3Error.NOT_IMPLEMENTED.failure("Inventories are encrypted with AES256");
+            throw S3Error.NOT_IMPLEMENTED.failure("Inventory reports support only SSE-S3 (AES256) encryption.");
         }
         var _ = Elements.required(encryption, "SSE-S3");
         return true;
@@ -133,14 +132,18 @@ public record InventoryConfiguration(
         return List.copyOf(wanted);
     }
 
-    /** As S3 writes it. */
+    /**
+ * Returns the configuration as an S3 XML document.
+ */
     public String document() {
         XmlWriter xml = XmlWriter.document(ROOT);
         writeParts(xml);
         return xml.finish();
     }
 
-    /** Inside of another document. */
+    /**
+ * Writes the configuration as an element of an enclosing document.
+ */
     void write(XmlWriter xml) {
         xml.open(ROOT);
         writeParts(xml);
@@ -174,12 +177,16 @@ public record InventoryConfiguration(
         }
     }
 
-    /** The target bucket's. */
+    /**
+ * Returns the target bucket's ARN.
+ */
     String arn() {
         return BUCKET_ARN + targetBucket;
     }
 
-    /** Whether listings do not tell all that is wanted. */
+    /**
+ * Returns whether any selected field is missing from listings and needs a lookup per object.
+ */
     public boolean wantsVersions() {
         return fields.stream().anyMatch(InventoryField::isOfVersion);
     }

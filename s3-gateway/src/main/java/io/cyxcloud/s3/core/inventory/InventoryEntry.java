@@ -7,12 +7,11 @@ import io.cyxcloud.events.value.VersionName;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a line of an inventory is made of.
- *
- * @param name of the version; null in an inventory of current objects
- * @param etag without quotes
- * @param owner whose it is; null for the bucket owner's
- * @param version what listings do not tell; null where no field wants it, and of delete markers
+ * The data for one row of an inventory report.
+ * @param name the version id; null in a report of current objects
+ * @param etag the ETag without quotes
+ * @param owner the object owner; null for the bucket owner
+ * @param version the metadata that listings omit; null for delete markers and if no field needs it
  */
 public record InventoryEntry(
         String key,

@@ -11,7 +11,9 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What a line of an inventory may have beside the name of its object, in the order of S3's. */
+/**
+ * The optional columns of an inventory report, in S3's order.
+ */
 enum InventoryField {
     SIZE("Size", (e, _) -> e.deleteMarker() ? "" : Long.toString(e.sizeBytes())),
     LAST_MODIFIED_DATE("LastModifiedDate", (e, _) -> IsoTime.format(e.modifiedMs())),
@@ -20,7 +22,9 @@ enum InventoryField {
     IS_MULTIPART_UPLOADED(
             "IsMultipartUploaded",
             (e, _) -> e.deleteMarker() ? "" : Boolean.toString(e.etag().contains("-"))),
-    /** Nothing is replicated by rules. */
+    /**
+ * Always empty: replication is not implemented.
+ */
     REPLICATION_STATUS("ReplicationStatus", (_, _) -> ""),
     ENCRYPTION_STATUS("EncryptionStatus", version -> encryption(version.encryption())),
     OBJECT_LOCK_RETAIN_UNTIL_DATE(
@@ -32,7 +36,9 @@ enum InventoryField {
     OBJECT_LOCK_MODE("ObjectLockMode", version -> mode(version.retention())),
     OBJECT_LOCK_LEGAL_HOLD_STATUS(
             "ObjectLockLegalHoldStatus", version -> version.legalHold() ? "On" : "Off"),
-    /** There are no tiers. */
+    /**
+ * Always empty: there are no access tiers.
+ */
     INTELLIGENT_TIERING_ACCESS_TIER("IntelligentTieringAccessTier", (_, _) -> ""),
     BUCKET_KEY_STATUS(
             "BucketKeyStatus",
@@ -57,7 +63,9 @@ enum InventoryField {
         this.value = value;
     }
 
-    /** Of one that listings do not tell. */
+    /**
+ * Creates a field whose value is not available from listings.
+ */
     InventoryField(String text, Function<ObjectVersion, String> value) {
         this.text = text;
         this.ofVersion = true;
@@ -65,11 +73,9 @@ enum InventoryField {
     }
 
     /**
-     * The field of this name.
-     *
-     * @throws io.cyxcloud.s3.core.S3Exception NotImplemented for one that S3 alone has,
-     *     MalformedXML
-     */
+ * Returns the field with this name.
+ * @throws io.cyxcloud.s3.core.S3Exception NotImplemented for an unsupported S3 field; MalformedXML for an unknown name
+ */
     static InventoryField parse(String text) {
         for (InventoryField field : values()) {
             if (field.text.equals(text)) {
@@ -77,25 +83,28 @@ enum InventoryField {
             }
         }
         throw text.equals("ObjectAccessControlList") || text.equals("LifecycleExpirationDate")
-                ? S3Error.NOT_IMPLEMENTED.failure("Inventories do not have the field " + text)
+                ? S3Error.NOT_IMPLEMENTED.failure("The inventory field " + text + " is not supported.")
                 : S3Error.MALFORMED_XML.failure();
     }
 
-    /** As configurations and the manifest have it. */
+    /**
+ * Returns the name used in configurations and manifests.
+ */
     String text() {
         return text;
     }
 
-    /** Whether listings do not tell it: each object is looked up. */
+    /**
+ * Returns whether the value is missing from listings, so that each object must be looked up.
+ */
     boolean isOfVersion() {
         return ofVersion;
     }
 
     /**
-     * The value; empty for none.
-     *
-     * @param bucketOwner whose objects are those that have no other owner
-     */
+ * Returns the entry's value, or an empty string if it has none.
+ * @param bucketOwner the owner to report for objects that have no other owner
+ */
     String value(InventoryEntry entry, String bucketOwner) {
         return value.apply(entry, bucketOwner);
     }

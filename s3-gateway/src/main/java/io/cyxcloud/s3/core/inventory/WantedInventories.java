@@ -17,16 +17,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All inventories that buckets want, folded from the events of buckets; of buckets that want none
- * nothing is kept. For one thread.
+ * Tracks which inventory reports are due, folded from bucket events. Buckets without inventory configurations take no space. Not thread-safe.
  */
 public final class WantedInventories {
     /**
-     * An inventory that is to be made.
-     *
-     * @param bucket its name
-     * @param atMs as of when, Unix ms
-     */
+ * An inventory report to generate.
+ * @param bucket the bucket name
+ * @param atMs the snapshot time in Unix ms
+ */
     public record Due(
             BucketId id, String bucket, InventoryConfiguration configuration, long atMs) {}
 
@@ -62,7 +60,9 @@ public final class WantedInventories {
         endedMs.keySet().removeIf(place -> place.bucket().equals(bucket));
     }
 
-    /** The one that has been due for longest; null when there is none. */
+    /**
+ * Returns the most overdue report, or null if none is due.
+ */
     public @Nullable Due next(long nowMs) {
         Optional<Due> next =
                 wanted.entrySet().stream()
@@ -80,7 +80,9 @@ public final class WantedInventories {
         return next.orElse(null);
     }
 
-    /** It is made, or cannot be: the next one is due in its time. */
+    /**
+ * Records that a report was generated or failed permanently. It is not returned again.
+ */
     public void end(Due due) {
         endedMs.put(place(due), due.atMs());
     }

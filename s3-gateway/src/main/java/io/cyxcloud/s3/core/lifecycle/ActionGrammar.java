@@ -16,13 +16,17 @@ import java.time.OffsetDateTime;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What a lifecycle rule does, and when. */
+/**
+ * Parses the actions of a lifecycle rule.
+ */
 final class ActionGrammar {
     private static final String MARKERS = "ExpiredObjectDeleteMarker";
 
     private ActionGrammar() {}
 
-    /** Exactly one of its three forms. */
+    /**
+ * Parses an Expiration element, which must have exactly one of its three forms.
+ */
     static @Nullable Expiration expiration(@Nullable XmlElement element, LifecycleFilter filter) {
         if (element == null) {
             return null;
@@ -55,7 +59,9 @@ final class ActionGrammar {
         return (int) days;
     }
 
-    /** How many versions stay whatever their age; 0 where it is not said. */
+    /**
+ * Returns how many noncurrent versions are retained regardless of age, or 0 if unspecified.
+ */
     static int newerNoncurrent(XmlElement noncurrent, boolean older) {
         String name = "NewerNoncurrentVersions";
         Long count = Elements.numberIfAny(noncurrent, name);
@@ -77,7 +83,9 @@ final class ActionGrammar {
         return count.intValue();
     }
 
-    /** A day, or a time in ISO 8601 that is one's beginning; Unix ms. */
+    /**
+ * Parses a date, or an ISO 8601 time at midnight UTC, to Unix ms.
+ */
     static long midnightMs(String text) {
         String date = text.strip();
         try {

@@ -10,12 +10,18 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The Filter of a lifecycle rule: one condition, or several in an And. */
+/**
+ * Parses the Filter of a lifecycle rule: one condition, or several inside an And.
+ */
 final class FilterGrammar {
-    /** S3's longest key. */
+    /**
+ * S3's maximum key length.
+ */
     private static final int PREFIX_LENGTH_MAX = 1_024;
 
-    /** 1,000 TiB: S3's limit here, whatever the largest object is. */
+    /**
+ * 1,000 TiB: S3's limit for size filters, independent of the maximum object size.
+ */
     private static final long SIZE_BYTES_MAX = 1_099_511_627_776_000L;
 
     private FilterGrammar() {}
@@ -45,7 +51,9 @@ final class FilterGrammar {
         return new LifecycleFilter(prefix(conditions), tags, above, below);
     }
 
-    /** Null where there is none. */
+    /**
+ * Returns the Prefix child's text, or null if there is none.
+ */
     static @Nullable String prefix(XmlElement parent) {
         String prefix = parent.childText("Prefix");
         if (prefix != null && prefix.length() > PREFIX_LENGTH_MAX) {
@@ -55,7 +63,9 @@ final class FilterGrammar {
         return prefix;
     }
 
-    /** For actions on what has neither tags nor a size. */
+    /**
+ * Rejects tag and size conditions, for actions whose targets have neither tags nor a size.
+ */
     static void requireKeysOnly(LifecycleFilter filter, String action) {
         boolean sizes = filter.sizeAboveBytes() != null || filter.sizeBelowBytes() != null;
         if (sizes || !filter.tags().isEmpty()) {

@@ -21,8 +21,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a LifecycleConfiguration. What S3 refuses is refused in its words, and so is whatever is
- * not known: a part that were passed over could delete what it was to keep.
+ * Parses a LifecycleConfiguration, using S3's error messages. Unknown elements are rejected, because ignoring one could delete objects that it was meant to keep.
  */
 public final class LifecycleGrammar {
     public static final String MINIMUM_HEADER = "x-amz-transition-default-minimum-object-size";
@@ -41,22 +40,19 @@ public final class LifecycleGrammar {
     private final Supplier<UUID> ids;
 
     /**
-     * Makes one.
-     *
-     * @param ids for rules that have none
-     */
+ * Creates a parser.
+ * @param ids generates ids for rules that have none
+ */
     public LifecycleGrammar(Supplier<UUID> ids) {
         this.ids = ids;
     }
 
     /**
-     * The configuration.
-     *
-     * @param minimum the header that goes with it, or null
-     * @param dayMs how long a day of its rules takes
-     * @throws S3Exception MalformedXML, InvalidArgument, InvalidRequest; NotImplemented for
-     *     transitions to other storage classes
-     */
+ * Parses a request body.
+ * @param minimum the value of {@link #MINIMUM_HEADER}, or null
+ * @param dayMs the length of a lifecycle day
+ * @throws S3Exception MalformedXML, InvalidArgument, InvalidRequest; NotImplemented for transitions to other storage classes
+ */
     public Lifecycle parse(byte[] document, @Nullable String minimum, long dayMs) {
         XmlElement root = XmlElement.parse(document, "LifecycleConfiguration");
         if (root.children().isEmpty()) {
@@ -133,7 +129,9 @@ public final class LifecycleGrammar {
         };
     }
 
-    /** What is wrong with them is said first, as a client can mend that. */
+    /**
+ * Rejects transitions. Validation errors take priority, because the client can fix them.
+ */
     private static void refuseTransitions(XmlElement rule) {
         for (XmlElement action : rule.children()) {
             if (action.name().endsWith("Transition")) {
@@ -150,7 +148,9 @@ public final class LifecycleGrammar {
         }
     }
 
-    /** Rules have prefixes of their own, S3's older form, or filters. */
+    /**
+ * Requires that all rules use either a top-level Prefix (S3's legacy format) or a Filter.
+ */
     private static void requireOneForm(List<LifecycleRule> rules) {
         boolean older = rules.getFirst().ownPrefix();
         if (rules.stream().anyMatch(rule -> rule.ownPrefix() != older)) {
@@ -170,7 +170,7 @@ public final class LifecycleGrammar {
                 rules.stream()
                         .filter(rule -> rule.expiration() != null)
                         .map(rule -> String.valueOf(rule.filter().prefix()))
-                        .sorted() // what begins with another stands behind it
+                        .sorted() // a prefix sorts directly before its extensions
                         .toList();
         for (int i = 1; i < prefixes.size(); i++) {
             if (prefixes.get(i).startsWith(prefixes.get(i - 1))) {
@@ -181,7 +181,9 @@ public final class LifecycleGrammar {
         }
     }
 
-    /** How the header names a minimum. */
+    /**
+ * Returns the header value for a minimum.
+ */
     public static String name(TransitionMinimum minimum) {
         return switch (minimum) {
             case ALL_STORAGE_CLASSES_128K -> "all_storage_classes_128K";
@@ -192,7 +194,7 @@ public final class LifecycleGrammar {
     private static TransitionMinimum minimum(@Nullable String header) {
         for (TransitionMinimum minimum : TransitionMinimum.values()) {
             if (header == null || header.equals(name(minimum))) {
-                return minimum; // the first is S3's default
+                return minimum; // the first constant is S3's default
             }
         }
         throw S3Error.INVALID_REQUEST.failure(

@@ -15,11 +15,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A lifecycle, and what it means for an object, as S3 writes them. */
+/**
+ * Formats lifecycle configurations and expiration headers as S3 does.
+ */
 public final class LifecycleText {
     private LifecycleText() {}
 
-    /** The configuration, its elements in S3's order. */
+    /**
+ * Returns the configuration as XML, with elements in S3's order.
+ */
     public static String document(Lifecycle lifecycle) {
         XmlWriter xml = XmlWriter.document("LifecycleConfiguration");
         for (LifecycleRule rule : lifecycle.rules()) {
@@ -36,7 +40,9 @@ public final class LifecycleText {
         return xml.finish();
     }
 
-    /** What an answer says of a version that a rule lets go of. */
+    /**
+ * Returns the response headers for a version that a rule will expire; empty if the expiry is null.
+ */
     public static Map<String, String> headers(@Nullable Expiry expiry) {
         return expiry == null
                 ? Map.of()
@@ -48,7 +54,9 @@ public final class LifecycleText {
                                         ObjectHeaders.printable(expiry.rule())));
     }
 
-    /** The same of an upload that a rule aborts. */
+    /**
+ * Returns the response headers for a multipart upload that a rule will abort; empty if the expiry is null.
+ */
     public static Map<String, String> abortHeaders(@Nullable Expiry expiry) {
         return expiry == null
                 ? Map.of()

@@ -11,10 +11,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log of a bucket.
- *
- * @param bucket whose requests are in it
- * @param owner id of that bucket's owner
+ * The server access log of one bucket.
+ * @param bucket the source bucket
+ * @param owner the id of the source bucket's owner
  */
 public record BucketLog(String bucket, String owner, LoggingTarget target) {
     private static final DateTimeFormatter TIME =
@@ -22,23 +21,26 @@ public record BucketLog(String bucket, String owner, LoggingTarget target) {
     private static final DateTimeFormatter FOLDERS =
             DateTimeFormatter.ofPattern("uuuu/MM/dd/", Locale.ROOT);
 
-    /** The line of a request, with its end. */
+    /**
+ * Returns the log line of a request, including the line terminator.
+ */
     public String line(AccessRecord request) {
         return LogLine.of(request, owner);
     }
 
-    /** The day whose requests are in objects of their own; null where days do not matter. */
+    /**
+ * Returns the request's UTC date if log objects are partitioned by event time, otherwise null.
+ */
     public @Nullable LocalDate day(AccessRecord request) {
         return target.format() == KeyFormat.BY_EVENT ? utc(request.atMs()).toLocalDate() : null;
     }
 
     /**
-     * The key of a log object.
-     *
-     * @param day of its requests, where it has those of one day alone
-     * @param nowMs Unix ms
-     * @param unique letters and digits
-     */
+ * Returns the key of a log object.
+ * @param day the date of its requests if partitioned by event time, otherwise null
+ * @param nowMs the current time in Unix ms
+ * @param unique an alphanumeric suffix
+ */
     public String key(String region, @Nullable LocalDate day, long nowMs, String unique) {
         LocalDateTime time = day == null ? utc(nowMs) : day.atStartOfDay();
         String folders =

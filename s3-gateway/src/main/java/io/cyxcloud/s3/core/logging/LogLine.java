@@ -8,7 +8,9 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 
-/** A request as a line of a bucket's log: S3's 26 fields, a hyphen for what is not known. */
+/**
+ * Formats a request in S3's server access log format: 26 fields, with a hyphen for each unknown value.
+ */
 final class LogLine {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("'['dd/MMM/uuuu:HH:mm:ss Z']'", Locale.ROOT);
@@ -17,10 +19,9 @@ final class LogLine {
     private LogLine() {}
 
     /**
-     * The line, with its end.
-     *
-     * @param owner id of the bucket's owner
-     */
+ * Returns the log line, including the line terminator.
+ * @param owner the id of the bucket owner
+ */
     static String of(AccessRecord request, String owner) {
         boolean signed = !request.accessKey().isEmpty();
         List<String> fields =
@@ -37,20 +38,20 @@ final class LogLine {
                         Integer.toString(request.status()),
                         known(request.errorCode()),
                         request.bytesOut() == 0 ? NONE : Long.toString(request.bytesOut()),
-                        NONE, // the object's size
+                        NONE, // object size
                         Long.toString(request.durationUs() / 1_000),
-                        NONE, // until the answer began
+                        NONE, // turn-around time
                         NONE, // referrer
                         quoted(request.userAgent()),
-                        NONE, // version
+                        NONE, // version id
                         NONE, // host id
                         signed ? "SigV4" : NONE,
-                        NONE, // cipher
+                        NONE, // cipher suite
                         signed ? authentication(request) : NONE,
-                        NONE, // host
-                        NONE, // version of TLS
+                        NONE, // host header
+                        NONE, // TLS version
                         NONE, // access point
-                        NONE); // whether an access list was needed
+                        NONE); // aclRequired
         return String.join(" ", fields) + "\n";
     }
 
@@ -58,7 +59,9 @@ final class LogLine {
         return request.target().contains("X-Amz-Signature=") ? "QueryString" : "AuthHeader";
     }
 
-    /** S3's names, such as REST.GET.OBJECT. */
+    /**
+ * Returns S3's operation name, such as REST.GET.OBJECT.
+ */
     private static String operation(AccessRecord request) {
         return switch (request.operation()) {
             case "copy_object" -> "REST.COPY.OBJECT";
@@ -79,7 +82,9 @@ final class LogLine {
         return text.isEmpty() ? NONE : text;
     }
 
-    /** One line, whatever a client sends. */
+    /**
+ * Quotes client input, replacing quotes and control characters so that it cannot break the line.
+ */
     private static String quoted(String text) {
         StringBuilder out = new StringBuilder("\"");
         text.chars().forEach(c -> out.append(c < ' ' || c == '"' ? '?' : (char) c));

@@ -15,10 +15,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a bucket's log goes.
- *
- * @param prefix of the keys of log objects
- * @param grants what log objects give to whom beside their owner
+ * The destination of a bucket's server access log.
+ * @param prefix the key prefix of log objects
+ * @param grants the grants on log objects, in addition to the owner's
  */
 public record LoggingTarget(String bucket, String prefix, KeyFormat format, List<Grant> grants) {
     private static final String ROOT = "BucketLoggingStatus";
@@ -28,18 +27,24 @@ public record LoggingTarget(String bucket, String prefix, KeyFormat format, List
             EnumSet.of(Permission.READ, Permission.WRITE, Permission.FULL_CONTROL);
     private static final int PREFIX_LENGTH_MAX = 800;
 
-    /** One less than a list has: the owner's is among them. */
+    /**
+ * One less than the ACL limit, to leave space for the owner's grant.
+ */
     private static final int GRANTS_MAX = AccessList.GRANTS_MAX - 1;
 
     public LoggingTarget {
         grants = List.copyOf(grants);
     }
 
-    /** What follows the prefix: a time alone, or folders down to the day before it. */
+    /**
+ * The key layout after the prefix: a timestamp, optionally preceded by a path that partitions by date.
+ */
     public enum KeyFormat {
         SIMPLE(""),
         BY_DELIVERY("DeliveryTime"),
-        /** Each object has the requests of one day. */
+        /**
+ * Each log object contains the requests of a single day.
+ */
         BY_EVENT("EventTime");
 
         private final String dateSource;
@@ -78,12 +83,10 @@ public record LoggingTarget(String bucket, String prefix, KeyFormat format, List
     }
 
     /**
-     * Reads a BucketLoggingStatus; null when nothing is to be logged.
-     *
-     * @param owner of both buckets
-     * @throws io.cyxcloud.s3.core.S3Exception MalformedXML, and what {@link AclGrammar#grants}
-     *     refuses
-     */
+ * Parses a BucketLoggingStatus. Returns null if logging is disabled.
+ * @param owner the owner of both the source and the target bucket
+ * @throws io.cyxcloud.s3.core.S3Exception MalformedXML, or any error from {@link AclGrammar#grants}
+ */
     public static @Nullable LoggingTarget parse(byte[] document, String owner) {
         XmlElement root = XmlElement.parse(document, ROOT);
         XmlElement enabled = root.child("LoggingEnabled");
@@ -114,7 +117,7 @@ public record LoggingTarget(String bucket, String prefix, KeyFormat format, List
         }
         List<Grant> grants =
                 AclGrammar.grants(element, owner).stream()
-                        .filter(grant -> !grant.grantee().equals(owner)) // who has all anyway
+                        .filter(grant -> !grant.grantee().equals(owner)) // the owner already has full control
                         .toList();
         if (grants.size() > GRANTS_MAX
                 || !grants.stream().allMatch(grant -> PERMISSIONS.contains(grant.permission()))) {
@@ -124,10 +127,9 @@ public record LoggingTarget(String bucket, String prefix, KeyFormat format, List
     }
 
     /**
-     * As S3 writes it; null is that nothing is logged.
-     *
-     * @param names of owners, by their ids
-     */
+ * Returns a BucketLoggingStatus document. A null target means that logging is disabled.
+ * @param names resolves owner ids to owners
+ */
     public static String document(@Nullable LoggingTarget target, Function<String, Owner> names) {
         XmlWriter xml = XmlWriter.document(ROOT);
         if (target != null) {

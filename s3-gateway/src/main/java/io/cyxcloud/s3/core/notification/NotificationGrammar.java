@@ -16,8 +16,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a NotificationConfiguration. A target is named by an ARN of a topic or a queue whose last
- * part is the operator's name for it; partition, region and account may be any.
+ * Parses a NotificationConfiguration. A target is identified by a topic or queue ARN whose last component is the name that the operator configured. The ARN's partition, region and account are ignored.
  */
 public final class NotificationGrammar {
     static final String EVENT_PREFIX = "s3:";
@@ -29,28 +28,24 @@ public final class NotificationGrammar {
     private final Supplier<UUID> ids;
 
     /**
-     * Makes one.
-     *
-     * @param targets that there are
-     * @param ids for rules that have none
-     */
+ * Creates a parser.
+ * @param targets the names of the configured targets
+ * @param ids generates ids for rules that have none
+ */
     public NotificationGrammar(Set<String> targets, Supplier<UUID> ids) {
         this.targets = Set.copyOf(targets);
         this.ids = ids;
     }
 
     /**
-     * The rules; none when the bucket is to tell nobody any more.
-     *
-     * @throws S3Exception MalformedXML, InvalidArgument; NotImplemented for functions and event
-     *     buses
-     */
+ * Parses a request body. An empty result disables notifications for the bucket.
+ * @throws S3Exception MalformedXML, InvalidArgument; NotImplemented for Lambda functions and EventBridge
+ */
     public List<NotificationRule> parse(byte[] document) {
         XmlElement root = XmlElement.parse(document, "NotificationConfiguration");
         if (root.children().size() > BucketNotifications.RULES_MAX) {
             throw S3Error.INVALID_ARGUMENT.failure(
-                    "A bucket has at most %d notification configurations"
-                            .formatted(BucketNotifications.RULES_MAX));
+                    "A bucket can have at most %d notification configurations".formatted(BucketNotifications.RULES_MAX));
         }
         List<NotificationRule> rules = new ArrayList<>();
         for (XmlElement configuration : root.children()) {
@@ -60,7 +55,7 @@ public final class NotificationGrammar {
                         case "QueueConfiguration" -> rule(configuration, "Queue", "sqs");
                         case "CloudFunctionConfiguration", "EventBridgeConfiguration" ->
                                 throw S3Error.NOT_IMPLEMENTED.failure(
-                                        "Only topics and queues can be notified");
+                                        "Only topics and queues are supported as notification destinations");
                         default -> throw S3Error.MALFORMED_XML.failure();
                     };
             requireApart(rule, rules);
@@ -130,7 +125,9 @@ public final class NotificationGrammar {
                                 .with("ArgumentValue", text));
     }
 
-    /** Its value; null where there is none. */
+    /**
+ * Returns the value of the named filter rule, or null if there is none.
+ */
     private static @Nullable String filter(@Nullable XmlElement names, String wanted) {
         String found = null;
         for (XmlElement rule : names == null ? List.<XmlElement>of() : names.children()) {

@@ -11,14 +11,18 @@ import io.cyxcloud.s3.core.XmlWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A configuration, and what targets are told, as S3 writes them. */
+/**
+ * Formats notification configurations and event messages as S3 does.
+ */
 public final class NotificationText {
     private static final String VERSION = "2.1";
     private static final String SCHEMA_VERSION = "1.0";
 
     private NotificationText() {}
 
-    /** The configuration, its elements in S3's order. */
+    /**
+ * Returns the configuration as XML, with elements in S3's order.
+ */
     public static String document(List<NotificationRule> rules) {
         XmlWriter xml = XmlWriter.document("NotificationConfiguration");
         for (NotificationRule rule : rules) {
@@ -44,7 +48,9 @@ public final class NotificationText {
         }
     }
 
-    /** The message that a target gets: S3's JSON, with one record. */
+    /**
+ * Returns S3's JSON event message with a single record.
+ */
     public static String message(ObjectNotification told, String region) {
         ObjectNode message = JsonNodeFactory.instance.objectNode();
         ObjectNode event = message.putArray("Records").addObject();
@@ -73,7 +79,9 @@ public final class NotificationText {
         return message.toString();
     }
 
-    /** As forms encode it, with a plus for a blank; slashes stay. */
+    /**
+ * Form-encodes a key: a space becomes a plus sign, and slashes are kept.
+ */
     private static String encoded(String key) {
         return UriCodec.encodePath(key).replace("%20", "+");
     }

@@ -4,7 +4,9 @@ import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
 
-/** What may be done with buckets and objects, by S3's names. */
+/**
+ * The policy actions on buckets and objects, named as in S3.
+ */
 public enum Action {
     ABORT_MULTIPART_UPLOAD("AbortMultipartUpload", true),
     BYPASS_GOVERNANCE_RETENTION("BypassGovernanceRetention", true),
@@ -97,31 +99,39 @@ public enum Action {
         this.onObject = onObject;
     }
 
-    /** Those that a bucket's policy may speak of: the bucket is there. */
+    /**
+ * Returns the actions that a bucket policy may name: those that apply to an existing bucket.
+ */
     static Set<Action> ofBuckets() {
         return OF_BUCKETS;
     }
 
-    /** Whether its resource is an object, not the bucket. */
+    /**
+ * Returns whether the action's resource is an object rather than a bucket.
+ */
     public boolean onObject() {
         return onObject;
     }
 
     /**
-     * Whether a bucket's policy cannot give it away: with it a caller could give itself the rest.
-     */
+ * Returns whether a bucket policy cannot grant this action, because a caller could use it to escalate privileges.
+ */
     public boolean isOwners() {
         return this == PUT_BUCKET_POLICY
                 || this == GET_BUCKET_POLICY
                 || this == DELETE_BUCKET_POLICY;
     }
 
-    /** Whether it permits an as-of read. */
+    /**
+ * Returns whether the action permits an as-of read.
+ */
     public boolean readsHistory() {
         return this == GET_OBJECT_AS_OF || this == LIST_BUCKET_AS_OF;
     }
 
-    /** As policies name it, in lower case. */
+    /**
+ * Returns the name used in policies, in lower case.
+ */
     String text() {
         return lowerCase;
     }

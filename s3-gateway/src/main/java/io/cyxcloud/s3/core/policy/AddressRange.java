@@ -3,13 +3,17 @@ package io.cyxcloud.s3.core.policy;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** IP addresses that begin alike: CIDR notation, IPv4 and IPv6. */
+/**
+ * An IPv4 or IPv6 address range in CIDR notation.
+ */
 final class AddressRange {
     private static final int V4_BYTES = 4;
     private static final int V6_BYTES = 16;
     private static final int V6_GROUPS = 8;
 
-    /** Wider ranges than these are taken for everybody, as S3 does. */
+    /**
+ * Ranges with a shorter prefix count as public, as in S3.
+ */
     private static final int V4_FIXED_BITS_MIN = 8;
 
     private static final int V6_FIXED_BITS_MIN = 32;
@@ -22,7 +26,9 @@ final class AddressRange {
         this.prefixBits = prefixBits;
     }
 
-    /** Parses {@code address[/bits]}; null when it is no range. */
+    /**
+ * Parses {@code address[/bits]}. Returns null if the text is invalid.
+ */
     static @Nullable AddressRange parse(String text) {
         int slash = text.indexOf('/');
         byte[] address = address(slash < 0 ? text : text.substring(0, slash));
@@ -34,7 +40,9 @@ final class AddressRange {
         return bits < 0 ? null : new AddressRange(address, bits);
     }
 
-    /** Whether it holds an address of the same family. */
+    /**
+ * Returns whether the range contains the address. An address of the other family never matches.
+ */
     boolean contains(byte[] other) {
         if (other.length != address.length) {
             return false;
@@ -48,12 +56,16 @@ final class AddressRange {
         return true;
     }
 
-    /** Whether it is narrow enough to mean somebody. */
+    /**
+ * Returns whether the range is narrow enough to count as non-public.
+ */
     boolean isFixed() {
         return prefixBits >= (address.length == V4_BYTES ? V4_FIXED_BITS_MIN : V6_FIXED_BITS_MIN);
     }
 
-    /** The 4 or 16 bytes of an address; null when it is none. */
+    /**
+ * Parses an address into 4 or 16 bytes. Returns null if the text is invalid.
+ */
     static byte @Nullable [] address(String text) {
         return text.indexOf(':') < 0 ? v4(text) : v6(text);
     }
@@ -107,7 +119,9 @@ final class AddressRange {
         return bytes;
     }
 
-    /** A number without a sign; -1 when it is none or too large. */
+    /**
+ * Parses an unsigned number. Returns -1 if it is invalid or too large.
+ */
     private static int number(String text, int radix, int max) {
         if (text.isEmpty()
                 || text.length() > 4

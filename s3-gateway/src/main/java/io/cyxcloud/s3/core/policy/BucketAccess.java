@@ -6,21 +6,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may do what with a bucket. Its owner may do everything that the policy does not deny, and may
- * always see, change and delete the policy; others may do what the policy allows, and what access
- * control lists give and the policy does not deny. A user's own policies count like the bucket's:
- * either may allow, either may deny. What the list of an object or an upload decides is judged when
- * it is found; until then it passes where a list may allow it.
- *
- * @param policy null where there is none
- * @param restricted whether a public policy counts for nobody but the owner
+ * Authorizes requests against one bucket's policy and ACLs.
+ * 
+ * <p>The owner may do anything that the policy does not deny, and the bucket policy cannot stop the owner from reading, changing or deleting it. Other requesters need an allow from the policy or a grant from an ACL, and no deny. A requester's identity policies count like the bucket policy: either can allow and either can deny.
+ * 
+ * <p>The ACL of an object or upload is evaluated after its lookup. Before that, a request passes if an ACL could allow it.
+ * @param policy the bucket policy, or null
+ * @param restricted whether a public policy grants nothing to non-owners
  */
 public record BucketAccess(@Nullable BucketPolicy policy, boolean restricted, BucketAcls acls) {
     /**
-     * Whether all of this is allowed, as far as it can be told before an object is looked up.
-     *
-     * @param requests of one requester; none asks whether anything could be allowed to it
-     */
+ * Returns whether all requests are allowed, as far as can be determined before the object lookup.
+ * @param requests the requests of one requester; if empty, checks whether the requester could be allowed anything
+ */
     public boolean allows(boolean owner, List<PolicyRequest> requests) {
         if (owner) {
             return requests.stream().allMatch(this::ownerMay);
@@ -32,17 +30,14 @@ public record BucketAccess(@Nullable BucketPolicy policy, boolean restricted, Bu
     }
 
     /**
-     * Whether this is allowed with an object, or an upload, that was found. What is another owner's
-     * than the bucket's is not the bucket owner's to use, nor its policy's to allow.
-     *
-     * @param list the object's; null when it has none of its own
-     * @param past whether it is what the object was at a time: its list may say what does not hold
-     *     any more
-     */
+ * Returns whether a request is allowed on an object or upload that has been looked up. Neither bucket ownership nor the bucket policy grants access to an object that has a different owner.
+ * @param list the object's ACL, or null if it has none
+ * @param past whether this is a past state of the object, whose ACL may contain revoked grants
+ */
     public boolean allowsOnceFound(
             boolean owner, PolicyRequest request, @Nullable AccessList list, boolean past) {
         if (!BucketAcls.isListed(request.action())) {
-            return allows(owner, List.of(request)); // again, now that its tags are known
+            return allows(owner, List.of(request)); // evaluate again with the object's tags
         }
         Verdict own = request.requester().policies().judge(request);
         Verdict verdict = verdict(request);

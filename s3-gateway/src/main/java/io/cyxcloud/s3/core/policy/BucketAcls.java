@@ -6,33 +6,40 @@ import io.cyxcloud.s3.core.acl.Ownership;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What access control lists give in a bucket: its own, and those of its objects.
- *
- * @param owner the id of the bucket's
- * @param list the bucket's own
- * @param publicIgnored whether grants to groups count for nothing
+ * Evaluates the ACLs of a bucket and its objects.
+ * @param owner the id of the bucket owner
+ * @param list the bucket's ACL
+ * @param publicIgnored whether grants to groups are ignored
  */
 public record BucketAcls(
         String owner, Ownership ownership, AccessList list, boolean publicIgnored) {
-    /** Of a bucket in which no list counts. */
+    /**
+ * Returns the settings of a bucket with ACLs disabled.
+ */
     public static BucketAcls none(String owner) {
         return new BucketAcls(
                 owner, Ownership.BUCKET_OWNER_ENFORCED, AccessList.ofOwner(owner), false);
     }
 
-    /** Whose an object or an upload is; the list is null where none is written. */
+    /**
+ * Returns the owner of an object or upload. The ACL is null if none is stored.
+ */
     public String ownerOf(@Nullable AccessList ofObject) {
         return ofObject == null || !ownership.listsCount() ? owner : ofObject.owner();
     }
 
-    /** Whether something in the bucket's own list is for more people than are named. */
+    /**
+ * Returns whether the bucket's ACL has a public grant in effect.
+ */
     public boolean isPublic() {
         return ownership.listsCount()
                 && !publicIgnored
                 && list.grants().stream().anyMatch(grant -> grant.isPublic());
     }
 
-    /** Whether the bucket's own list lets somebody do this. */
+    /**
+ * Returns whether the bucket's ACL grants the action to the requester.
+ */
     boolean give(Requester requester, Action action) {
         Permission wanted =
                 switch (action) {
@@ -48,19 +55,25 @@ public record BucketAcls(
         return wanted != null && ownership.listsCount() && gives(list, requester, wanted);
     }
 
-    /** Whether an action is one that the list of what is found may allow, or its owner do. */
+    /**
+ * Returns whether an object's ACL or ownership could allow the action after the lookup.
+ */
     boolean mayGiveOnceFound(Action action) {
         return ownership.listsCount() && isListed(action);
     }
 
-    /** Whether it depends on whose something is, or on its list. */
+    /**
+ * Returns whether the action depends on the owner or ACL of the object or upload.
+ */
     static boolean isListed(Action action) {
         return action == Action.ABORT_MULTIPART_UPLOAD
                 || action == Action.LIST_MULTIPART_UPLOAD_PARTS
                 || wantedOfObject(action) != null;
     }
 
-    /** Whether the list of an object lets somebody do this with it. */
+    /**
+ * Returns whether an object's ACL grants the action to the requester.
+ */
     boolean giveOnceFound(Requester requester, Action action, @Nullable AccessList ofObject) {
         Permission wanted = wantedOfObject(action);
         return wanted != null

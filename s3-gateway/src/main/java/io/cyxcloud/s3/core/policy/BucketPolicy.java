@@ -2,17 +2,25 @@ package io.cyxcloud.s3.core.policy;
 
 import java.util.List;
 
-/** What a bucket's policy says: an explicit deny outweighs any allow. */
+/**
+ * A parsed bucket policy. An explicit deny overrides any allow.
+ */
 public record BucketPolicy(List<Statement> statements) {
-    /** What it says of a request. */
+    /**
+ * The result of evaluating a policy for a request.
+ */
     public enum Verdict {
         ALLOWED,
         DENIED,
-        /** No statement is about it. */
+        /**
+ * No statement applies to the request.
+ */
         UNMENTIONED
     }
 
-    /** In UTF-8. */
+    /**
+ * The maximum document size in UTF-8 bytes.
+ */
     public static final int DOCUMENT_BYTES_MAX = 20 << 10;
 
     public BucketPolicy {
@@ -20,10 +28,9 @@ public record BucketPolicy(List<Statement> statements) {
     }
 
     /**
-     * Reads the policy of a bucket.
-     *
-     * @throws io.cyxcloud.s3.core.S3Exception MalformedPolicy for what is not understood in full
-     */
+ * Parses a bucket policy.
+ * @throws io.cyxcloud.s3.core.S3Exception MalformedPolicy if any part is invalid or unsupported
+ */
     public static BucketPolicy parse(byte[] document, String bucket) {
         return PolicyGrammar.parse(document, bucket);
     }
@@ -32,7 +39,9 @@ public record BucketPolicy(List<Statement> statements) {
         return Statement.judge(statements, statement -> statement.appliesTo(request));
     }
 
-    /** Whether it allows something to just anybody. */
+    /**
+ * Returns whether any statement grants public access.
+ */
     public boolean isPublic() {
         return statements.stream().anyMatch(Statement::isPublic);
     }

@@ -5,9 +5,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One key of a condition block: it holds when one of its values does, or, negated, when none does.
- *
- * @param ifExists whether it holds for a request without the key; a negated one does anyway
+ * One key of a condition block. It matches if any expected value matches or, for a negated operator, if none does.
+ * @param ifExists whether a request without the key matches; negated operators always match such a request
  */
 record Condition(
         ConditionOperator operator,
@@ -16,7 +15,9 @@ record Condition(
         String tag,
         List<String> expected,
         List<ConditionOperator.ValueTest> tests) {
-    /** Characters of a request's value: wildcards are matched in time of pattern times value. */
+    /**
+ * Limits the length of a request value, because wildcard matching takes O(pattern * value) time.
+ */
     private static final int COMPARED_MAX = 2048;
 
     Condition {
@@ -25,10 +26,9 @@ record Condition(
     }
 
     /**
-     * Whether it holds.
-     *
-     * @param inDoubt the answer where the request's value is not known, or cannot be compared
-     */
+ * Evaluates the condition.
+ * @param inDoubt the result if the request's value is unknown or cannot be compared
+ */
     boolean holds(ConditionValues values, boolean inDoubt) {
         if (values.isSettled(key)) {
             return !inDoubt;
@@ -59,7 +59,9 @@ record Condition(
         return false;
     }
 
-    /** Whether only somebody in particular can meet it, by AWS's meaning of "not public". */
+    /**
+ * Returns whether the condition makes a statement non-public by AWS's definition.
+ */
     boolean meansSomebody() {
         if (ifExists) {
             return false;

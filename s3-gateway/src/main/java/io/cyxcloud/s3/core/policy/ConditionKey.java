@@ -3,7 +3,9 @@ package io.cyxcloud.s3.core.policy;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What conditions may look at. Names are the same in any case. */
+/**
+ * The supported policy condition keys. Names are case-insensitive.
+ */
 public enum ConditionKey {
     CURRENT_TIME("aws:CurrentTime"),
     EPOCH_TIME("aws:EpochTime"),
@@ -11,22 +13,30 @@ public enum ConditionKey {
     PRINCIPAL_ARN("aws:PrincipalArn"),
     REFERER("aws:Referer"),
     SECURE_TRANSPORT("aws:SecureTransport"),
-    /** Of services that act for somebody, as the next; no client is one. */
+    /**
+ * Like the next key, set only for AWS services that act on behalf of an account, so never for a client.
+ */
     SOURCE_ACCOUNT("aws:SourceAccount"),
     SOURCE_ARN("aws:SourceArn"),
     SOURCE_IP("aws:SourceIp"),
     USER_AGENT("aws:UserAgent"),
     USER_ID("aws:userid"),
     USER_NAME("aws:username"),
-    /** Of AssumeRole alone. */
+    /**
+ * Applies only to AssumeRole.
+ */
     EXTERNAL_ID("sts:ExternalId"),
-    /** Of a token, with its issuer before the colon, as the next. */
+    /**
+ * A web identity token claim. Here and in the next key, the issuer precedes the colon.
+ */
     IDENTITY_AUDIENCE(":aud"),
     IDENTITY_SUBJECT(":sub"),
     DELIMITER("s3:delimiter"),
     MAX_KEYS("s3:max-keys"),
     PREFIX("s3:prefix"),
-    /** With a tag's key after the slash, as the next. */
+    /**
+ * Here and in the next key, the tag key follows the slash.
+ */
     EXISTING_OBJECT_TAG("s3:ExistingObjectTag/"),
     REQUEST_OBJECT_TAG("s3:RequestObjectTag/"),
     VERSION_ID("s3:VersionId"),
@@ -49,7 +59,9 @@ public enum ConditionKey {
         this.lowerCase = name.toLowerCase(Locale.ROOT);
     }
 
-    /** The key of this name; null when there is none. */
+    /**
+ * Returns the key with this name, or null if it is unknown.
+ */
     static @Nullable ConditionKey of(String name) {
         String wanted = name.toLowerCase(Locale.ROOT);
         for (ConditionKey key : values()) {
@@ -62,7 +74,9 @@ public enum ConditionKey {
         return null;
     }
 
-    /** Whether there is one for each tag, or for each issuer. */
+    /**
+ * Returns whether the name includes a tag key or an issuer.
+ */
     boolean isOfMany() {
         return lowerCase.endsWith("/") || isOfIssuer();
     }
@@ -75,7 +89,9 @@ public enum ConditionKey {
         return isOfIssuer() ? wanted.endsWith(lowerCase) : wanted.startsWith(lowerCase);
     }
 
-    /** Which tag or issuer a name of this key is about; empty where there is one key alone. */
+    /**
+ * Extracts the tag key or issuer from a name. Returns an empty string if this key has neither.
+ */
     String tag(String name) {
         if (!isOfMany()) {
             return "";
@@ -85,7 +101,9 @@ public enum ConditionKey {
                 : name.substring(lowerCase.length());
     }
 
-    /** Whether a caller cannot choose its value. */
+    /**
+ * Returns whether the value identifies the caller, who therefore cannot choose it.
+ */
     boolean isIdentity() {
         return this == PRINCIPAL_ARN || this == PRINCIPAL_ACCOUNT || this == USER_ID;
     }

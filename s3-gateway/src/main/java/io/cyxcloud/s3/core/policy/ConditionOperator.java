@@ -10,7 +10,9 @@ import java.util.Locale;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** How conditions compare. A negated one holds when the one it negates does not for any value. */
+/**
+ * The policy condition operators. A negated operator matches if its positive form matches none of the values.
+ */
 enum ConditionOperator {
     ARN_EQUALS("ArnEquals", false),
     ARN_LIKE("ArnLike", false),
@@ -25,7 +27,9 @@ enum ConditionOperator {
     DATE_NOT_EQUALS("DateNotEquals", true),
     IP_ADDRESS("IpAddress", false),
     NOT_IP_ADDRESS("NotIpAddress", true),
-    /** Whether there is a value; the one operator that looks at no value. */
+    /**
+ * Tests whether the key is present. It is the only operator that ignores the value.
+ */
     NULL("Null", false),
     NUMERIC_EQUALS("NumericEquals", false),
     NUMERIC_GREATER_THAN("NumericGreaterThan", false),
@@ -40,7 +44,9 @@ enum ConditionOperator {
     STRING_NOT_EQUALS_IGNORE_CASE("StringNotEqualsIgnoreCase", true),
     STRING_NOT_LIKE("StringNotLike", true);
 
-    /** Digits of a number in a condition or a request. */
+    /**
+ * The maximum length of a number in a condition or request.
+ */
     private static final int NUMBER_CHARS_MAX = 30;
 
     private static final int ARN_PARTS = 6;
@@ -48,9 +54,13 @@ enum ConditionOperator {
     private final String text;
     private final boolean negated;
 
-    /** One expected value, ready to be compared with. */
+    /**
+ * A compiled comparison with one expected value.
+ */
     interface ValueTest {
-        /** Whether the request's value is the expected one; null when that cannot be said. */
+        /**
+ * Returns whether the request's value matches, or null if it cannot be compared.
+ */
         @Nullable Boolean holds(String actual);
     }
 
@@ -72,7 +82,9 @@ enum ConditionOperator {
         return negated;
     }
 
-    /** A test for an expected value of a policy; null when it is of the wrong form. */
+    /**
+ * Compiles a test for a policy's expected value. Returns null if the value is malformed.
+ */
     @Nullable ValueTest test(String expected) {
         return switch (this) {
             case STRING_EQUALS, STRING_NOT_EQUALS -> expected::equals;
@@ -141,7 +153,7 @@ enum ConditionOperator {
 
     private static @Nullable BigDecimal number(String text) {
         if (text.length() > NUMBER_CHARS_MAX || text.indexOf('e') >= 0 || text.indexOf('E') >= 0) {
-            return null; // an exponent can make a number that takes for ever
+            return null; // a large exponent could make the comparison arbitrarily slow
         }
         try {
             return new BigDecimal(text);
@@ -150,7 +162,9 @@ enum ConditionOperator {
         }
     }
 
-    /** A date, a time with a zone, or seconds since 1970. */
+    /**
+ * Parses a date, a time with an offset, or Unix seconds. Returns null if the text is invalid.
+ */
     private static @Nullable Instant instant(String text) {
         try {
             if (!text.isEmpty()

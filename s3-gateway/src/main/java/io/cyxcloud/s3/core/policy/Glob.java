@@ -1,15 +1,14 @@
 package io.cyxcloud.s3.core.policy;
 
 /**
- * A pattern with {@code *} for any characters and {@code ?} for one. It takes at most pattern times
- * text steps, whatever the pattern is.
+ * A wildcard pattern in which {@code *} matches any characters and {@code ?} matches one. Matching takes O(pattern * text) time in the worst case.
  */
 record Glob(String pattern) {
     boolean matches(String text) {
         int p = 0;
         int t = 0;
         int star = -1;
-        int resume = 0; // where the text goes on when the last star takes one character more
+        int resume = 0; // the text position to backtrack to when the last star consumes one more character
         while (t < text.length()) {
             char wanted = p < pattern.length() ? pattern.charAt(p) : 0;
             boolean inPattern = p < pattern.length();

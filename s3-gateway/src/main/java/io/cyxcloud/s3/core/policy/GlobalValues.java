@@ -6,9 +6,8 @@ import io.cyxcloud.s3.core.RequestHead;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What conditions see of any request, whatever it asks for: the {@code aws:} keys.
- *
- * @param nowMs Unix ms
+ * Supplies the global {@code aws:} condition keys, which every request has.
+ * @param nowMs the request time in Unix ms
  */
 public record GlobalValues(RequestHead head, Requester requester, Peer peer, long nowMs)
         implements ConditionValues {

@@ -5,9 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all policies of a user or a role say together: its own, those attached to it, its groups'.
- *
- * @param limit of a session: what it does not allow is denied; null for none
+ * The combined policies of a user or role: inline, attached, and inherited from groups.
+ * @param limit the session policy, or null. Anything that it does not allow is denied
  */
 public record IdentityPolicies(List<Statement> statements, @Nullable List<Statement> limit) {
     public static final IdentityPolicies NONE = new IdentityPolicies(List.of(), null);
@@ -18,11 +17,10 @@ public record IdentityPolicies(List<Statement> statements, @Nullable List<Statem
     }
 
     /**
-     * The same in a session of a role that may do no more than this.
-     *
-     * @param document as {@link #check} left it
-     * @param id the role's
-     */
+ * Returns these policies restricted by a role session policy.
+ * @param document the session policy, as returned by {@link #check}
+ * @param id the role id
+ */
     public IdentityPolicies within(String document, String id) {
         return new IdentityPolicies(
                 statements,
@@ -30,11 +28,10 @@ public record IdentityPolicies(List<Statement> statements, @Nullable List<Statem
     }
 
     /**
-     * Refuses a document that is none, or that says what is not understood.
-     *
-     * @return the same without blanks between its parts, which count against limits
-     * @throws io.cyxcloud.s3.core.S3Exception MalformedPolicy
-     */
+ * Validates an identity policy document.
+ * @return the document without whitespace, which would count against size limits
+ * @throws io.cyxcloud.s3.core.S3Exception MalformedPolicy
+ */
     public static String check(String document) {
         var _ = IdentityPolicyGrammar.parse(IdentityPolicyGrammar.of(document, "user", "id"));
         return PolicyJson.compact(document);
@@ -45,10 +42,9 @@ public record IdentityPolicies(List<Statement> statements, @Nullable List<Statem
     }
 
     /**
-     * What they say of an action of any service.
-     *
-     * @param action in lower case, as {@code iam:createuser}
-     */
+ * Evaluates an action of any service.
+ * @param action the action in lower case, such as {@code iam:createuser}
+ */
     public Verdict judge(String action, String resource, ConditionValues values) {
         if (limit != null && judge(limit, action, resource, values) != Verdict.ALLOWED) {
             return Verdict.DENIED;
@@ -63,7 +59,9 @@ public record IdentityPolicies(List<Statement> statements, @Nullable List<Statem
                 : Statement.judge(said, statement -> statement.covers(action, resource, values));
     }
 
-    /** Whether they allow anything at all. */
+    /**
+ * Returns whether there is at least one Allow statement.
+ */
     public boolean mayAllow() {
         return statements.stream().anyMatch(Statement::allow);
     }

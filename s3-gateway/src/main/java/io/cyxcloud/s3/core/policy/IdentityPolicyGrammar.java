@@ -8,8 +8,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Reads policies of users, groups and roles, which are about whoever has them. They may speak of
- * actions of services that are not here, as AWS's own policies do.
+ * Parses the policies of users, groups and roles. They have no Principal and apply to the identity that they are attached to. They may name actions of unimplemented services, as AWS managed policies do.
  */
 final class IdentityPolicyGrammar {
     private static final Set<String> STATEMENT =
@@ -17,30 +16,35 @@ final class IdentityPolicyGrammar {
 
     private static final Pattern ACTION = Pattern.compile("\\*|[a-z0-9-]+:[a-z0-9*?]+");
 
-    /** An ARN with the longest key. */
+    /**
+ * Large enough for an ARN with the longest object key.
+ */
     private static final int RESOURCE_CHARS_MAX = 1_200;
 
     private static final Principals WHOEVER_HAS_IT = new Principals(true, List.of());
 
     private IdentityPolicyGrammar() {}
 
-    /** A document with what its variables are for one user. */
+    /**
+ * Substitutes the policy variables for a user.
+ */
     static String of(String document, String userName, String ownerId) {
         return document.contains("${")
                 ? document.replace("${aws:username}", userName).replace("${aws:userid}", ownerId)
                 : document;
     }
 
-    /** The same for a role, which has no user name: JSON for a character that no name has. */
+    /**
+ * Substitutes the policy variables for a role. A role has no user name, so that variable becomes a JSON-escaped NUL, which no name contains.
+ */
     static String ofRole(String document, String id) {
         return of(document, "\\u0000", id);
     }
 
     /**
-     * Reads a document without variables.
-     *
-     * @throws io.cyxcloud.s3.core.S3Exception MalformedPolicy
-     */
+ * Parses a document whose variables have been substituted.
+ * @throws io.cyxcloud.s3.core.S3Exception MalformedPolicy
+ */
     static List<Statement> parse(String document) {
         return PolicyJson.statements(document, IdentityPolicyGrammar::statement);
     }

@@ -8,7 +8,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** Reads policies of buckets, which are about that bucket and name whom they are about. */
+/**
+ * Parses bucket policies. Each statement must name principals and refer to the policy's own bucket.
+ */
 final class PolicyGrammar {
     private static final Set<String> STATEMENT =
             Set.of(
@@ -22,7 +24,9 @@ final class PolicyGrammar {
                     "NotResource",
                     "Condition");
 
-    /** A bucket's name has up to 63 characters, a key up to 1024. */
+    /**
+ * Large enough for a bucket name of 63 characters and a key of 1024.
+ */
     private static final int RESOURCE_CHARS_MAX = 1_200;
 
     private final String bucket;
@@ -69,7 +73,9 @@ final class PolicyGrammar {
         return principals(node, Set.of("AWS", "CanonicalUser", "Service"));
     }
 
-    /** Whom a statement names, in some of the ways that there are. */
+    /**
+ * Parses a Principal element, accepting only the given principal kinds.
+ */
     static Principals principals(JsonNode node, Set<String> kinds) {
         boolean everybody = node.isTextual() && node.asText().equals("*");
         if (everybody) {
@@ -132,7 +138,9 @@ final class PolicyGrammar {
         return resource.matches(PolicyRequest.arn(bucket));
     }
 
-    /** Whether some key exists whose object the pattern matches. */
+    /**
+ * Returns whether the pattern can match any object in the bucket.
+ */
     private boolean mayMatchObject(Glob resource) {
         String prefix = PolicyRequest.arn(bucket) + "/";
         String pattern = resource.pattern();
@@ -145,7 +153,9 @@ final class PolicyGrammar {
         return false;
     }
 
-    /** Refuses what cannot mean anything, such as reading objects of a resource without a key. */
+    /**
+ * Rejects a statement whose actions apply to none of its resources, such as an object action on a bucket ARN.
+ */
     private void requireFit(Statement statement) {
         if (statement.inverted().resource()) {
             return;

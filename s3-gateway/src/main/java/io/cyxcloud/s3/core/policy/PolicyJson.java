@@ -15,14 +15,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all policy documents have in common. Whatever is not understood is refused: a statement of
- * which a part were passed over would allow or deny something else than was meant.
+ * Parses the JSON structure shared by all policy documents. Unknown elements are rejected, because ignoring part of a statement would change its meaning.
  */
 final class PolicyJson {
     private static final Set<String> VERSIONS = Set.of("2012-10-17", "2008-10-17");
     private static final Set<String> POLICY = Set.of("Version", "Id", "Statement");
 
-    /** They are matched in time of pattern times value. */
+    /**
+ * Limits condition values, because matching takes O(pattern * value) time.
+ */
     private static final int CONDITION_CHARS_MAX = 1_024;
 
     private static final JsonMapper JSON =
@@ -33,7 +34,9 @@ final class PolicyJson {
 
     private PolicyJson() {}
 
-    /** The statements of a document, each read by a grammar of its own. */
+    /**
+ * Parses a document, using the given function for each statement.
+ */
     static List<Statement> statements(String document, Function<JsonNode, Statement> statement) {
         JsonNode root = read(document);
         requireObject(root, POLICY, "the policy");
@@ -56,7 +59,9 @@ final class PolicyJson {
         return parsed;
     }
 
-    /** Without blanks between its parts, which count against limits. */
+    /**
+ * Returns the document without whitespace, which would count against size limits.
+ */
     static String compact(String document) {
         return read(document).toString();
     }
@@ -157,7 +162,9 @@ final class PolicyJson {
         }
     }
 
-    /** A value or a list of at least one; numbers and booleans as they are written. */
+    /**
+ * Parses a single value or a non-empty list. Numbers and booleans are returned as text.
+ */
     static List<String> texts(JsonNode node, String what) {
         List<String> texts = new ArrayList<>();
         for (JsonNode one : node.isArray() ? node : List.of(node)) {

@@ -1,10 +1,9 @@
 package io.cyxcloud.s3.core.policy;
 
 /**
- * One thing that somebody wants to do.
- *
- * @param resource the ARN of the bucket or the object
- * @param onceFound whether it is judged again when the object is found, before anything is done
+ * One action on one resource to authorize.
+ * @param resource the ARN of the bucket or object
+ * @param onceFound whether the request is evaluated again after the object lookup, before it takes effect
  */
 public record PolicyRequest(
         Requester requester,
@@ -12,13 +11,17 @@ public record PolicyRequest(
         String resource,
         ConditionValues values,
         boolean onceFound) {
-    /** Of something that is judged once. */
+    /**
+ * Creates a request that is evaluated only once.
+ */
     public PolicyRequest(
             Requester requester, Action action, String resource, ConditionValues values) {
         this(requester, action, resource, values, false);
     }
 
-    /** The ARN of a bucket; with {@code /key} after it, of an object. */
+    /**
+ * Returns the ARN of a bucket, or of an object if the name is followed by {@code /key}.
+ */
     public static String arn(String bucket) {
         return "arn:aws:s3:::" + bucket;
     }

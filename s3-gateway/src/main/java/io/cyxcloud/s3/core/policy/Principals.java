@@ -7,11 +7,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom a statement is about: everybody, or users and roles by the id of the owner that they are. A
- * name alone is no principal, because it may be another user's one day; an id never is.
+ * The principals of a statement: the wildcard, or users and roles identified by owner id. A name alone is not a valid principal, because names can be reused and ids cannot.
  */
 record Principals(boolean everybody, List<Named> named) {
-    /** An account, or with a name the user or the role of that name in it. */
+    /**
+ * An account or, if a name is present, the user or role with that name in the account.
+ */
     record Named(String ownerId, @Nullable String userName) {}
 
     private static final String ID = "([0-9a-f]{64})";
@@ -29,7 +30,9 @@ record Principals(boolean everybody, List<Named> named) {
         named = List.copyOf(named);
     }
 
-    /** A name in a document; null when it is none. */
+    /**
+ * Parses an account, user or role principal. Returns null if the text is invalid.
+ */
     static @Nullable Named parse(String text) {
         Matcher user = USER.matcher(text);
         if (user.matches()) {
@@ -41,19 +44,23 @@ record Principals(boolean everybody, List<Named> named) {
     }
 
     /**
-     * A service of Amazon's, such as that which delivers logs; nobody who sends requests is one.
-     */
+ * Parses an AWS service principal, such as log delivery. It never matches a requester.
+ */
     static @Nullable Named service(String text) {
         return SERVICE.matcher(text).matches() ? new Named(text, null) : null;
     }
 
-    /** An issuer of OpenID Connect, by its ARN or its URL without the scheme. */
+    /**
+ * Parses an OpenID Connect issuer from its ARN or its URL without the scheme.
+ */
     static @Nullable Named provider(String text) {
         Matcher provider = PROVIDER.matcher(text);
         return provider.matches() ? ofProvider(provider.group(1)) : null;
     }
 
-    /** No owner has such an id. */
+    /**
+ * Returns an issuer's principal. Its id cannot collide with an owner id.
+ */
     static Named ofProvider(String name) {
         return new Named("oidc-provider/" + name.toLowerCase(Locale.ROOT), null);
     }

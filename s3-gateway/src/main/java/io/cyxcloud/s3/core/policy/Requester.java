@@ -4,38 +4,47 @@ import io.cyxcloud.events.object.Grant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who asks. Every user is an account of its own.
- *
- * @param ownerId null for nobody in particular: a request without a signature
- * @param userName empty where there is none
- * @param roleName empty but for who assumed a role
- * @param policies what is written of the requester itself
+ * The identity that sent a request. Every user is a separate account.
+ * @param ownerId null for an anonymous request
+ * @param userName empty if the requester is not a user
+ * @param roleName empty unless the requester assumed a role
+ * @param policies the requester's identity policies
  */
 public record Requester(
         @Nullable String ownerId, String userName, String roleName, IdentityPolicies policies) {
     public static final Requester ANONYMOUS = new Requester(null, "");
 
-    /** One of whom no policy is written. */
+    /**
+ * Creates a requester without identity policies.
+ */
     public Requester(@Nullable String ownerId, String userName) {
         this(ownerId, userName, "", IdentityPolicies.NONE);
     }
 
-    /** Whoever has a token of an issuer, which is named without its scheme. */
+    /**
+ * Returns the requester for a web identity token. The issuer is given without its scheme.
+ */
     public static Requester ofProvider(String provider) {
         return new Requester(Principals.ofProvider(provider).ownerId(), "");
     }
 
-    /** Whether it is of a group of access control lists. */
+    /**
+ * Returns whether the requester belongs to an ACL group.
+ */
     boolean isIn(String group) {
         return group.equals(Grant.EVERYBODY) || (group.equals(Grant.USERS) && ownerId != null);
     }
 
-    /** Of the user or the role; unique with the id. */
+    /**
+ * Returns the user or role name, which is unique in combination with the owner id.
+ */
     String name() {
         return userName.isEmpty() ? roleName : userName;
     }
 
-    /** As policies name it; null for nobody in particular. */
+    /**
+ * Returns the principal ARN, or null for an anonymous request.
+ */
     public @Nullable String arn() {
         if (ownerId == null) {
             return null;

@@ -6,8 +6,7 @@ import java.util.function.Predicate;
 
 /**
  * One statement of a policy.
- *
- * @param inverted which of its parts say whom or what it is not about
+ * @param inverted which elements are in their negated form
  * @param actions patterns in lower case
  */
 record Statement(
@@ -26,7 +25,9 @@ record Statement(
         conditions = List.copyOf(conditions);
     }
 
-    /** What statements come to: an explicit deny outweighs any allow. */
+    /**
+ * Evaluates the applicable statements. An explicit deny overrides any allow.
+ */
     static Verdict judge(List<Statement> statements, Predicate<Statement> applies) {
         boolean allowed = false;
         for (Statement statement : statements) {
@@ -46,14 +47,13 @@ record Statement(
     }
 
     /**
-     * Whether it is about this, whoever asks.
-     *
-     * @param action in lower case
-     */
+ * Returns whether the action, resource and conditions match, ignoring the principal.
+ * @param action the action in lower case
+ */
     boolean covers(String action, String resource, ConditionValues values) {
         return isAbout(action)
                 && resources.stream().anyMatch(r -> r.matches(resource)) != inverted.resource
-                // what cannot be judged denies
+                // fail closed if a condition cannot be evaluated
                 && conditions.stream().allMatch(c -> c.holds(values, !allow));
     }
 
@@ -76,7 +76,9 @@ record Statement(
         return actions.stream().anyMatch(pattern -> pattern.matches(action)) != inverted.action;
     }
 
-    /** Whether it allows something to just anybody. */
+    /**
+ * Returns whether the statement grants public access.
+ */
     boolean isPublic() {
         return allow
                 && principals.everybody()

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** Who may assume a role. */
+/**
+ * The policy that defines who may assume a role.
+ */
 public record TrustPolicy(List<Statement> statements) {
     public static final String ASSUME_ROLE = "sts:assumerole";
 
@@ -25,25 +27,25 @@ public record TrustPolicy(List<Statement> statements) {
     }
 
     /**
-     * Reads a document.
-     *
-     * @throws io.cyxcloud.s3.core.S3Exception MalformedPolicy for what is not understood in full
-     */
+ * Parses a trust policy.
+ * @throws io.cyxcloud.s3.core.S3Exception MalformedPolicy if any part is invalid or unsupported
+ */
     public static TrustPolicy parse(String document) {
         return new TrustPolicy(PolicyJson.statements(document, TrustPolicy::statement));
     }
 
-    /** Refuses a document that is none; the same without blanks between its parts. */
+    /**
+ * Validates a trust policy and returns it without whitespace.
+ */
     public static String check(String document) {
         var _ = parse(document);
         return PolicyJson.compact(document);
     }
 
     /**
-     * Whether it lets somebody in.
-     *
-     * @param action which way
-     */
+ * Returns whether the requester may assume the role.
+ * @param action the STS action in lower case
+ */
     public boolean trusts(String action, Requester requester, ConditionValues values) {
         return Statement.judge(
                         statements,
@@ -67,8 +69,7 @@ public record TrustPolicy(List<Statement> statements) {
                         .toList();
         if (!ACTIONS.containsAll(actions)) {
             throw PolicyJson.malformed(
-                    "The actions of a trust policy here are sts:AssumeRole and"
-                            + " sts:AssumeRoleWithWebIdentity");
+                    "A trust policy supports only the actions sts:AssumeRole and sts:AssumeRoleWithWebIdentity");
         }
         return new Statement(
                 PolicyJson.effect(node),

@@ -18,22 +18,24 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Policies of users, groups and roles, folded from the identity events in their order; the decider
- * keeps them few and short. Documents are read when somebody needs them, and remembered. One thread
- * applies, any thread looks up.
+ * The policies of users, groups and roles, folded from identity events. The decider limits their number and size. Documents are parsed on demand and cached. One thread applies events; any thread may look up.
  */
 public final class WrittenPolicies {
-    /** Characters of documents that are remembered; what is read of them takes ten times that. */
+    /**
+ * The total length of cached documents. Their parsed form takes ten times as much memory.
+ */
     private static final int REMEMBERED_CHARS_MAX = 4 << 20;
 
-    /** What a document says that this software does not understand: nobody knows, so nothing. */
+    /**
+ * Replaces a document that this version cannot parse, so that authorization fails closed.
+ */
     private static final List<Statement> NOTHING_IS_ALLOWED =
             IdentityPolicyGrammar.parse(
                     "{\"Statement\":{\"Effect\":\"Deny\",\"Action\":\"*\",\"Resource\":\"*\"}}");
 
     private final Map<Entity, EntityRow> rows = new ConcurrentHashMap<>();
     private final Map<String, List<Statement>> read = new LinkedHashMap<>(16, 0.75f, true);
-    private int readChars; // both are guarded by read
+    private int readChars; // both fields are guarded by the cache's monitor
 
     public void apply(IdentityEvent.OfEntity event) {
         switch (event) {
@@ -42,7 +44,9 @@ public final class WrittenPolicies {
         }
     }
 
-    /** What the policies of a user and of its groups say. */
+    /**
+ * Returns the combined policies of a user and the user's groups.
+ */
     public IdentityPolicies ofUser(String name, String ownerId) {
         EntityRow user = rows.get(Entity.user(name));
         if (user == null) {
@@ -51,7 +55,9 @@ public final class WrittenPolicies {
         return of(user, document -> IdentityPolicyGrammar.of(document, name, ownerId));
     }
 
-    /** The same of a role; empty where there is none of this name and id. */
+    /**
+ * Returns a role's policies, or empty if no role has this name and id.
+ */
     public Optional<IdentityPolicies> ofRole(String name, String id) {
         return Optional.ofNullable(rows.get(Entity.role(name)))
                 .filter(role -> role.id().equals(id))
@@ -59,10 +65,9 @@ public final class WrittenPolicies {
     }
 
     /**
-     * What is written of an entity.
-     *
-     * @param variables puts what they are for it into a document
-     */
+ * Collects an entity's inline, attached and group policies.
+ * @param variables substitutes the entity's policy variables in a document
+ */
     private IdentityPolicies of(EntityRow holder, UnaryOperator<String> variables) {
         List<String> documents = new ArrayList<>();
         add(holder, documents);

@@ -4,11 +4,11 @@ import io.cyxcloud.s3.core.UriCodec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a visitor is sent instead.
- *
- * @param protocol null for that of the request, as for the host
- * @param start stands for the part of the key that its rule is about, key for all of it; each is
- *     null where nothing changes, and goes out as it is written, so that it may have a fragment
+ * The target of a website redirect. Key replacements are not encoded, so they may contain a fragment.
+ * @param protocol null to keep the request's protocol
+ * @param host null to keep the request's host
+ * @param start replaces the prefix that the rule matched; null to keep it
+ * @param key replaces the entire key; null to keep it
  */
 public record Redirect(
         int status,
@@ -17,11 +17,10 @@ public record Redirect(
         @Nullable String start,
         @Nullable String key) {
     /**
-     * The address.
-     *
-     * @param asked the key that was asked for
-     * @param prefix of it that the rule is about
-     */
+ * Returns the redirect URL.
+ * @param asked the requested key
+ * @param prefix the key prefix that the rule matched
+ */
     String location(String asked, String prefix, String askedProtocol, String askedHost) {
         String base =
                 (protocol == null ? askedProtocol : protocol)

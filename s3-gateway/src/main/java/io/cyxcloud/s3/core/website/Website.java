@@ -4,41 +4,41 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bucket's website.
- *
- * @param index what is shown of a folder, by its name in there; empty where every visitor is sent
- *     elsewhere
- * @param errorKey of the page that is shown when there is nothing else to show
- * @param rules the first that applies holds
+ * A bucket's static website configuration.
+ * @param index the index document's name within a directory; empty if all requests are redirected
+ * @param errorKey the key of the error document, or null
+ * @param rules the routing rules; the first match wins
  */
 public record Website(String index, @Nullable String errorKey, List<Rule> rules) {
     /**
-     * When a visitor is sent elsewhere.
-     *
-     * @param prefix of the key that was asked for
-     * @param status of the answer that there would be; 0 to ask for none
-     */
+ * A routing rule.
+ * @param prefix the key prefix to match
+ * @param status the error status to match; 0 for no status condition
+ */
     public record Rule(String prefix, int status, Redirect redirect) {}
 
-    /** An address, and the status to send with it. */
+    /**
+ * The HTTP status and Location of a redirect response.
+ */
     public record Move(int status, String location) {}
 
     public Website {
         rules = List.copyOf(rules);
     }
 
-    /** The key of the page at an address, whose path is given without its first slash. */
+    /**
+ * Returns the object key for a URL path, which is given without its leading slash.
+ */
     public String page(String path) {
         return path.isEmpty() || path.endsWith("/") ? path + index : path;
     }
 
     /**
-     * Where a visitor is sent instead; null for nowhere.
-     *
-     * @param status of the answer that there would be; 0 while that is not known
-     * @param protocol of the request
-     * @param host of the request
-     */
+ * Returns the redirect for a request, or null if no rule matches.
+ * @param status the status that the response would otherwise have; 0 if not yet known
+ * @param protocol the request's protocol
+ * @param host the request's host
+ */
     public @Nullable Move move(String path, int status, String protocol, String host) {
         for (Rule rule : rules) {
             if (rule.status == status && path.startsWith(rule.prefix)) {

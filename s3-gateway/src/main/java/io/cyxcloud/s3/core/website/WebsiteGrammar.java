@@ -11,7 +11,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** WebsiteConfiguration documents. */
+/**
+ * Validates and parses WebsiteConfiguration documents.
+ */
 public final class WebsiteGrammar {
     private static final String ROOT = "WebsiteConfiguration";
     private static final int RULES_MAX = 50;
@@ -21,7 +23,9 @@ public final class WebsiteGrammar {
     private static final Pattern REDIRECT_CODE = Pattern.compile("30[12378]");
     private static final Pattern ERROR_CODE = Pattern.compile("[45][0-9]{2}");
 
-    /** What goes into an address as it is. */
+    /**
+ * Matches text that can go into a URL without encoding.
+ */
     private static final Pattern ADDRESS_PART = Pattern.compile("[!-~]{0,1024}");
 
     private static final Set<String> REDIRECT_PARTS =
@@ -35,10 +39,9 @@ public final class WebsiteGrammar {
     private WebsiteGrammar() {}
 
     /**
-     * A client's document as it is kept.
-     *
-     * @throws S3Exception MalformedXML, InvalidArgument, InvalidRequest
-     */
+ * Validates a request body and returns the normalized document to store.
+ * @throws S3Exception MalformedXML, InvalidArgument, InvalidRequest
+ */
     public static String check(byte[] document) {
         XmlElement root = XmlElement.parse(document, ROOT);
         var _ = read(root);
@@ -47,7 +50,9 @@ public final class WebsiteGrammar {
         return xml.finish();
     }
 
-    /** Reads a document that {@link #check} takes. */
+    /**
+ * Parses a document that passed {@link #check}.
+ */
     public static Website parse(byte[] document) {
         return read(XmlElement.parse(document, ROOT));
     }
@@ -94,7 +99,7 @@ public final class WebsiteGrammar {
         requireParts(listed, Set.of("RoutingRule"));
         if (listed.children().size() > RULES_MAX) {
             throw S3Error.INVALID_REQUEST.failure(
-                    "A website has up to %d routing rules".formatted(RULES_MAX));
+                    "A website can have at most %d routing rules".formatted(RULES_MAX));
         }
         for (XmlElement rule : listed.children()) {
             requireParts(rule, Set.of("Condition", "Redirect"));

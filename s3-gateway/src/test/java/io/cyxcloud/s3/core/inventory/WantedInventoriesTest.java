@@ -21,7 +21,9 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** What buckets ask for, and when it is due. */
+/**
+ * Tests inventory configurations and their schedule.
+ */
 class WantedInventoriesTest {
     private static final BucketId BUCKET = new BucketId(new UUID(0, 1));
     private static final CommandId COMMAND = new CommandId(new UUID(0, 2));
@@ -51,7 +53,9 @@ class WantedInventoriesTest {
                 COMMAND, "b", BUCKET, BucketSetting.INVENTORY, inventories.kept(), 0);
     }
 
-    /** Makes what is due, and tells what it was. */
+    /**
+ * Finishes all due reports and returns their ids and snapshot times.
+ */
     private List<String> made(String now) {
         List<String> made = new ArrayList<>();
         for (Due due = wanted.next(ms(now)); due != null; due = wanted.next(ms(now))) {
@@ -74,7 +78,7 @@ class WantedInventoriesTest {
         assertThat(made("2026-12-18T23:59:59Z")).isEmpty();
         assertThat(made("2026-12-19T00:00:00Z")).containsExactly("d 2026-12-19T00:00:00Z");
         assertThat(made("2026-12-22T08:00:00Z"))
-                .as("after a while in which nobody made any")
+                .as("after several days without reports")
                 .containsExactly("w 2026-12-20T00:00:00Z", "d 2026-12-22T00:00:00Z");
         wanted.apply(configured(both.without("d")));
         assertThat(made("2026-12-23T00:00:00Z")).isEmpty();

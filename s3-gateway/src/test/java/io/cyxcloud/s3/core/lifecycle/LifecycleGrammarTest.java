@@ -37,7 +37,6 @@ class LifecycleGrammarTest {
         return "<Rule><ID>r</ID><Status>Enabled</Status>%s%s</Rule>".formatted(filter, actions);
     }
 
-    /** What S3 writes of it is what was sent, and reads the same again. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -141,7 +140,7 @@ class LifecycleGrammarTest {
         assertRefused(older + newer, "InvalidRequest");
         assertRefused(newer + older, "InvalidRequest");
         assertRefused(older + older, "InvalidArgument");
-        assertRefused(older + older.replace(">r<", ">s<"), "InvalidRequest"); // they overlap
+        assertRefused(older + older.replace(">r<", ">s<"), "InvalidRequest"); // overlapping prefixes
         assertRefused(older.replace(">r<", ">" + "r".repeat(256) + "<"), "InvalidArgument");
         assertRefused(older.replace("Enabled", "enabled"), "MalformedXML");
         assertRefused("", "MalformedXML");

@@ -13,7 +13,9 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** What policies say, as data: a statement, a request, the verdict. */
+/**
+ * Table-driven tests of bucket policy evaluation.
+ */
 class BucketPolicyTest {
     private static final String ALICE = "a".repeat(64);
     private static final String BOB = "b".repeat(64);
@@ -133,65 +135,67 @@ class BucketPolicyTest {
                             "{'Effect':'Allow','Principal':'*','Action':'s3:GetObject',"
                                     + "'NotResource':'arn:aws:s3:::b/private/*'}"));
 
-    /** Statements | who | action | resource | condition keys | verdict. */
+    /**
+ * Columns: statements | requester | action | resource | condition keys | verdict.
+ */
     private static final String CASES =
             """
             all-read            | nobody | GET_OBJECT         | b/k         |                                          | ALLOWED
             all-read            | bob    | GET_OBJECT         | b/k         |                                          | ALLOWED
-            all-read            | bob    | GET_OBJECT_VERSION | b/k         |                                          | UNMENTIONED
-            all-read            | bob    | PUT_OBJECT         | b/k         |                                          | UNMENTIONED
-            all-read            | bob    | GET_OBJECT         | bb/k        |                                          | UNMENTIONED
+            all-read            | bob    | GET_OBJECT_VERSION | b/k         |                                          | NO_MATCH
+            all-read            | bob    | PUT_OBJECT         | b/k         |                                          | NO_MATCH
+            all-read            | bob    | GET_OBJECT         | bb/k        |                                          | NO_MATCH
             aws-all             | nobody | GET_OBJECT         | b/k         |                                          | ALLOWED
             bob                 | bob    | PUT_OBJECT         | b/k         |                                          | ALLOWED
-            bob                 | alice  | PUT_OBJECT         | b/k         |                                          | UNMENTIONED
-            bob                 | nobody | GET_OBJECT         | b/k         |                                          | UNMENTIONED
-            bob                 | bob    | LIST_BUCKET        | b           |                                          | UNMENTIONED
+            bob                 | alice  | PUT_OBJECT         | b/k         |                                          | NO_MATCH
+            bob                 | nobody | GET_OBJECT         | b/k         |                                          | NO_MATCH
+            bob                 | bob    | LIST_BUCKET        | b           |                                          | NO_MATCH
             bob-arn             | bob    | LIST_BUCKET        | b           |                                          | ALLOWED
             bob-arn             | bob    | GET_OBJECT         | b/a/b       |                                          | ALLOWED
-            bob-arn             | bob    | PUT_OBJECT         | b/a/b       |                                          | UNMENTIONED
-            bobby               | bob    | GET_OBJECT         | b/k         |                                          | UNMENTIONED
+            bob-arn             | bob    | PUT_OBJECT         | b/a/b       |                                          | NO_MATCH
+            bobby               | bob    | GET_OBJECT         | b/k         |                                          | NO_MATCH
             canonical           | bob    | GET_OBJECT         | b/public/k  |                                          | ALLOWED
-            canonical           | bob    | GET_OBJECT         | b/pubic/k   |                                          | UNMENTIONED
-            canonical           | bob    | GET_OBJECT         | b/Public/k  |                                          | UNMENTIONED
+            canonical           | bob    | GET_OBJECT         | b/pubic/k   |                                          | NO_MATCH
+            canonical           | bob    | GET_OBJECT         | b/Public/k  |                                          | NO_MATCH
             all-read,no-secrets | bob    | GET_OBJECT         | b/secret/k  |                                          | DENIED
             no-secrets,all-read | bob    | GET_OBJECT         | b/secret/k  |                                          | DENIED
             all-read,no-secrets | bob    | GET_OBJECT         | b/secrets   |                                          | ALLOWED
-            only-bob            | bob    | GET_OBJECT         | b/k         |                                          | UNMENTIONED
+            only-bob            | bob    | GET_OBJECT         | b/k         |                                          | NO_MATCH
             only-bob            | alice  | GET_OBJECT         | b/k         |                                          | DENIED
             only-bob            | nobody | GET_OBJECT         | b/k         |                                          | DENIED
             not-delete          | bob    | PUT_OBJECT         | b/k         |                                          | ALLOWED
-            not-delete          | bob    | DELETE_OBJECT      | b/k         |                                          | UNMENTIONED
+            not-delete          | bob    | DELETE_OBJECT      | b/k         |                                          | NO_MATCH
             not-private         | bob    | GET_OBJECT         | b/k         |                                          | ALLOWED
-            not-private         | bob    | GET_OBJECT         | b/private/k |                                          | UNMENTIONED
+            not-private         | bob    | GET_OBJECT         | b/private/k |                                          | NO_MATCH
             all-read,tls        | bob    | GET_OBJECT         | b/k         | SECURE_TRANSPORT=false                   | DENIED
             all-read,tls        | bob    | GET_OBJECT         | b/k         | SECURE_TRANSPORT=true                    | ALLOWED
             net                 | nobody | GET_OBJECT         | b/k         | SOURCE_IP=10.1.2.3                       | ALLOWED
-            net                 | nobody | GET_OBJECT         | b/k         | SOURCE_IP=11.1.2.3                       | UNMENTIONED
+            net                 | nobody | GET_OBJECT         | b/k         | SOURCE_IP=11.1.2.3                       | NO_MATCH
             net                 | nobody | GET_OBJECT         | b/k         | SOURCE_IP=2001:db8::7                    | ALLOWED
-            net                 | nobody | GET_OBJECT         | b/k         | SOURCE_IP=2001:db9::7                    | UNMENTIONED
-            net                 | nobody | GET_OBJECT         | b/k         | SOURCE_IP=                               | UNMENTIONED
+            net                 | nobody | GET_OBJECT         | b/k         | SOURCE_IP=2001:db9::7                    | NO_MATCH
+            net                 | nobody | GET_OBJECT         | b/k         | SOURCE_IP=                               | NO_MATCH
             all-read,not-net    | nobody | GET_OBJECT         | b/k         | SOURCE_IP=11.1.2.3                       | DENIED
             all-read,not-net    | nobody | GET_OBJECT         | b/k         | SOURCE_IP=10.1.2.3                       | ALLOWED
             all-read,not-net    | nobody | GET_OBJECT         | b/k         | SOURCE_IP=what                           | DENIED
             prefix              | bob    | LIST_BUCKET        | b           | PREFIX=home/bob;MAX_KEYS=10              | ALLOWED
             prefix              | bob    | LIST_BUCKET        | b           | PREFIX=;MAX_KEYS=9                       | ALLOWED
-            prefix              | bob    | LIST_BUCKET        | b           | MAX_KEYS=10                              | UNMENTIONED
-            prefix              | bob    | LIST_BUCKET        | b           | PREFIX=home/bob;MAX_KEYS=11              | UNMENTIONED
-            prefix              | bob    | LIST_BUCKET        | b           | PREFIX=home/bob                          | UNMENTIONED
-            prefix              | bob    | LIST_BUCKET        | b           | PREFIX=home/bob;MAX_KEYS=ten             | UNMENTIONED
+            prefix              | bob    | LIST_BUCKET        | b           | MAX_KEYS=10                              | NO_MATCH
+            prefix              | bob    | LIST_BUCKET        | b           | PREFIX=home/bob;MAX_KEYS=11              | NO_MATCH
+            prefix              | bob    | LIST_BUCKET        | b           | PREFIX=home/bob                          | NO_MATCH
+            prefix              | bob    | LIST_BUCKET        | b           | PREFIX=home/bob;MAX_KEYS=ten             | NO_MATCH
             few                 | bob    | LIST_BUCKET        | b           | MAX_KEYS=ten                             | DENIED
-            few                 | bob    | LIST_BUCKET        | b           | MAX_KEYS=10                              | UNMENTIONED
+            few                 | bob    | LIST_BUCKET        | b           | MAX_KEYS=10                              | NO_MATCH
             until               | bob    | GET_OBJECT         | b/k         | CURRENT_TIME=2025-12-31T23:59:59.000Z    | ALLOWED
-            until               | bob    | GET_OBJECT         | b/k         | CURRENT_TIME=2026-01-01T00:00:00.000Z    | UNMENTIONED
+            until               | bob    | GET_OBJECT         | b/k         | CURRENT_TIME=2026-01-01T00:00:00.000Z    | NO_MATCH
             encrypted           | bob    | PUT_OBJECT         | b/k         |                                          | DENIED
-            encrypted           | bob    | PUT_OBJECT         | b/k         | SERVER_SIDE_ENCRYPTION=AES256            | UNMENTIONED
-            encrypted-if        | bob    | PUT_OBJECT         | b/k         |                                          | UNMENTIONED
+            encrypted           | bob    | PUT_OBJECT         | b/k         | SERVER_SIDE_ENCRYPTION=AES256            | NO_MATCH
+            encrypted-if        | bob    | PUT_OBJECT         | b/k         |                                          | NO_MATCH
             encrypted-if        | bob    | PUT_OBJECT         | b/k         | STORAGE_CLASS=LOCAL                      | DENIED
             tagged              | bob    | PUT_OBJECT         | b/k         | REQUEST_OBJECT_TAG=Team:x                | ALLOWED
-            tagged              | bob    | PUT_OBJECT         | b/k         | REQUEST_OBJECT_TAG=team:x                | UNMENTIONED
+            tagged              | bob    | PUT_OBJECT         | b/k         | REQUEST_OBJECT_TAG=team:x                | NO_MATCH
             arn-like            | bob    | GET_OBJECT         | b/k         | PRINCIPAL_ARN=arn:aws:iam::1:user/bob    | ALLOWED
-            arn-like            | bob    | GET_OBJECT         | b/k         | PRINCIPAL_ARN=arn:aws:iam::1:user/robert | UNMENTIONED
-            arn-like            | nobody | GET_OBJECT         | b/k         |                                          | UNMENTIONED
+            arn-like            | bob    | GET_OBJECT         | b/k         | PRINCIPAL_ARN=arn:aws:iam::1:user/robert | NO_MATCH
+            arn-like            | nobody | GET_OBJECT         | b/k         |                                          | NO_MATCH
             """;
 
     private static Map.Entry<String, String> statement(
@@ -352,7 +356,9 @@ class BucketPolicyTest {
         assertThat(restricted.allows(true, List.of(read))).isTrue();
     }
 
-    /** Whoever could change the policy could give itself everything; the owner always can. */
+    /**
+ * Changing the policy would allow privilege escalation. The owner can never be locked out of it.
+ */
     @Test
     void policiesAreTheOwners() {
         String text =

@@ -27,9 +27,8 @@ class IdentityPoliciesTest {
     private static final CommandId COMMAND = new CommandId(new UUID(0, 1));
 
     /**
-     * Whose the bucket is, what bob's policies say, what the bucket's says, what he wants, and
-     * whether he may.
-     */
+ * Columns: bucket owner | Bob's identity policy | bucket policy | action | allowed.
+ */
     private static final String CASES =
             """
             another's |       |       | GET_OBJECT        | no

@@ -26,7 +26,9 @@ class PolicyGrammarTest {
                         e -> assertThat(e.error()).isEqualTo(S3Error.MALFORMED_POLICY));
     }
 
-    /** A statement with one of its parts in place of the usual one. */
+    /**
+ * Returns a one-statement policy in which the given element replaces its default.
+ */
     private static String with(String part) {
         String name = part.substring(1, part.indexOf('\'', 1)).replaceFirst("^Not", "");
         StringBuilder statement = new StringBuilder("{'Statement':[{" + part);

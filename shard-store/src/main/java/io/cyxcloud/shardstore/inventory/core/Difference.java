@@ -5,27 +5,28 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import org.jspecify.annotations.Nullable;
 
-/** How a node's disks and metadata differ about one shard. */
+/**
+ * A disagreement between a node's disks and the metadata about one shard.
+ */
 public sealed interface Difference {
     ShardId shard();
 
-    /** Metadata counts on it, and no disk has it. */
+    /**
+ * The metadata counts the shard as stored, but no disk has it.
+ */
     record Absent(ShardId shard) implements Difference {}
 
     /**
-     * A disk has it, and metadata does not count it.
-     *
-     * @param lastWord what was said of it last: GONE when it was called lost, NOT_SEEN when it is
-     *     awaited; null when metadata does not know that this node has anything of the chunk
-     */
+ * A disk has the shard, but the metadata does not count it as stored.
+ * @param lastWord GONE if the shard was reported lost, NOT_SEEN if its acknowledgement is pending, or null if the metadata has no record of the chunk on this node
+ */
     record Uncounted(ShardId shard, ShardStat onDisk, @Nullable ShardState lastWord)
             implements Difference {}
 
     /**
-     * A disk has it, of another length than its chunk's shards have.
-     *
-     * @param counts whether metadata counts on it
-     */
+ * A disk has the shard, but its size differs from the chunk's shard size.
+ * @param counts whether the metadata counts the shard as stored
+ */
     record Misfit(ShardId shard, ShardStat onDisk, int sizeBytes, boolean counts)
             implements Difference {}
 }

@@ -10,8 +10,7 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks two inventories of one node in step, both in {@link ShardRange#ORDER}; of each it holds one
- * entry. A shard that lies on two disks of the node comes once. For one thread.
+ * Merge-joins a node's disk inventory with its metadata inventory, both sorted by {@link ShardRange#ORDER}. Buffers one entry of each. A shard that is on two disks is returned once. Not thread-safe.
  */
 public final class PairedInventories implements Iterator<ShardPair> {
     private final Iterator<ShardPage.Entry> disk;
@@ -38,7 +37,9 @@ public final class PairedInventories implements Iterator<ShardPair> {
         return onDisk != null || held != null;
     }
 
-    /** False when it is the one before once more. */
+    /**
+ * Returns false if the id repeats the previous one.
+ */
     private boolean isNext(ShardId read) {
         int order = last == null ? 1 : ShardRange.ORDER.compare(read, last);
         if (order < 0) {

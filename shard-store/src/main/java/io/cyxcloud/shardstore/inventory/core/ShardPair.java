@@ -11,16 +11,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard as the disks of a node have it and as metadata knows it there.
- *
- * @param onDisk null when no disk has it
- * @param known null when metadata has no word of it on this node
+ * The disk state and the metadata record of one shard on one node.
+ * @param onDisk null if no disk has the shard
+ * @param known null if the metadata has no record of the shard on this node
  */
 public record ShardPair(ShardId shard, @Nullable ShardStat onDisk, @Nullable HeldShard known) {
     /**
-     * How the two differ. Of a chunk that is being deleted there is nothing to say: its nodes are
-     * told to delete until each has said that it did.
-     */
+ * Returns the difference, if any. Released chunks are ignored, because delete commands are resent until every node confirms them.
+ */
     public Optional<Difference> difference() {
         if (known != null && known.released()) {
             return Optional.empty();

@@ -19,7 +19,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Given a disk and a word, when they are compared, then a difference or none. */
+/**
+ * Tests the comparison of a shard's disk state with its metadata record.
+ */
 class ShardPairTest {
     private static final ShardId SHARD = shard(7, 2);
     private static final ShardStat STAT = new ShardStat(100, Bytes.copyOf(new byte[32]));
@@ -33,7 +35,7 @@ class ShardPairTest {
     @Test
     void whatIsCountedAndNotThereIsAbsent() {
         assertThat(compare(null, held(ShardState.STORED, 100))).isEqualTo(new Absent(SHARD));
-        assertThat(compare(null, held(ShardState.NOT_SEEN, 100))).as("on its way").isNull();
+        assertThat(compare(null, held(ShardState.NOT_SEEN, 100))).as("in flight").isNull();
         assertThat(compare(null, held(ShardState.GONE, 100))).isNull();
     }
 
@@ -67,7 +69,7 @@ class ShardPairTest {
     void inventoriesAreWalkedInStep() {
         List<ShardPage.Entry> disk = new ArrayList<>();
         for (ShardId id : List.of(shard(1, 0), shard(2, 1), shard(2, 1), shard(4, 0))) {
-            disk.add(new ShardPage.Entry(id, STAT)); // one of them on two disks
+            disk.add(new ShardPage.Entry(id, STAT)); // One shard is on two disks.
         }
         List<HeldShard> known =
                 List.of(
