@@ -1,4 +1,4 @@
-"""Objects that the scripts here write through S3, and what they must be when they are read."""
+"""Writes test objects through S3 and verifies them, for the CI scripts."""
 
 import configparser
 import hashlib
@@ -8,19 +8,19 @@ import boto3
 from botocore.config import Config
 
 MIB = 1 << 20
-SIZES = (0, 700, 100_000, 3 * MIB)  # in the log; one chunk; several
+SIZES = (0, 700, 100_000, 3 * MIB)  # inline in the event log; one chunk; several chunks
 PART_SIZES = (5 * MIB, 100_000)
 
 
 def credentials(file):
-    """The key pair of a file in the format of AWS."""
+    """Returns the key pair from an AWS credentials file."""
     parser = configparser.ConfigParser()
     parser.read(file)
     return parser[parser.sections()[0]]
 
 
 def client(endpoint, credentials_file):
-    """An S3 client that is patient with a cluster in which something is missing just now."""
+    """Returns an S3 client that retries long enough to outlast a process failure."""
     pair = credentials(credentials_file)
     return boto3.client(
         "s3",
@@ -38,7 +38,7 @@ def client(endpoint, credentials_file):
 
 
 class Objects:
-    """Of one bucket. Every round writes, overwrites and deletes; a check reads everything."""
+    """Tracks a bucket's expected objects. Each round writes, overwrites and deletes."""
 
     def __init__(self, bucket, storage_class, seed=1):
         self.bucket = bucket
@@ -47,7 +47,7 @@ class Objects:
         self.digests = {}
 
     def write(self, s3, name):
-        """One round of writes."""
+        """Performs one round of writes."""
         for size in SIZES:
             self._put(s3, f"{name}/{size}", size)
         self._put_in_parts(s3, f"{name}/parts")
@@ -57,14 +57,14 @@ class Objects:
         del self.digests[f"{name}/deleted"]
 
     def check(self, s3):
-        """Reads what there is; AssertionError when it is not what was written."""
+        """Reads all objects and returns their count. Raises AssertionError on a mismatch."""
         pages = s3.get_paginator("list_objects_v2").paginate(Bucket=self.bucket)
         listed = {entry["Key"] for page in pages for entry in page.get("Contents", [])}
         missing, extra = self.digests.keys() - listed, listed - self.digests.keys()
-        assert not missing and not extra, f"listed without {missing}, and with {extra}"
+        assert not missing and not extra, f"listing differs: missing {missing}, extra {extra}"
         for key, digest in self.digests.items():
             body = s3.get_object(Bucket=self.bucket, Key=key)["Body"].read()
-            assert hashlib.sha256(body).hexdigest() == digest, f"{key} has other bytes"
+            assert hashlib.sha256(body).hexdigest() == digest, f"content of {key} differs"
         return len(listed)
 
     def _put(self, s3, key, size):

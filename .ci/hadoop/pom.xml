@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Hadoop's own contract tests of file systems, with S3A against the endpoint of CYX_ENDPOINT: see .ci/clients. -->
+<!-- Runs Hadoop's file system contract tests with S3A against CYX_ENDPOINT. See .ci/clients. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.cyxcloud</groupId>
@@ -9,7 +9,7 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <hadoop.version>3.5.0</hadoop.version>
-    <!-- what Hadoop's tests were compiled with: they do not run with later ones -->
+    <!-- Hadoop's tests were compiled against these versions and fail with later ones. -->
     <assertj.version>3.12.2</assertj.version>
     <aws.version>2.57.8</aws.version>
   </properties>
@@ -19,7 +19,7 @@
     <dependency>
       <groupId>org.apache.hadoop</groupId><artifactId>hadoop-aws</artifactId><version>${hadoop.version}</version><scope>test</scope>
       <exclusions>
-        <!-- 600 MB of all services; the few that S3A uses are below -->
+        <!-- The bundle of all services is 600 MB. The modules that S3A uses are listed below. -->
         <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>bundle</artifactId></exclusion>
       </exclusions>
     </dependency>

@@ -1,4 +1,4 @@
-// DuckDB makes and reads a Parquet file: node parquet.js write|read FILE
+// Writes or reads a Parquet file with DuckDB. Usage: node parquet.js write|read FILE
 import assert from 'node:assert/strict';
 import { DuckDBInstance } from '@duckdb/node-api';
 
@@ -17,6 +17,6 @@ if (action === 'write') {
     `${rows}`,
     `${(rows * (rows - 1)) / 2}`,
   ]);
-  // of one row group, most of which is not read
+  // A point query reads only a small part of one row group.
   assert.deepEqual(await first(`select md5(i::varchar) = name from '${file}' where i = 1234567`), [true]);
 }

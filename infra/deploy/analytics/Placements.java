@@ -11,8 +11,8 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * An ordinary Kafka consumer of placement events: how many bytes each node was given. It reads what
- * there is and ends; as a consumer group it goes on from there the next time.
+ * Example Kafka consumer that sums the bytes placed on each node. It reads the available placement
+ * events and exits. The next run resumes from the consumer group's committed offsets.
  *
  * <pre>java -cp 'perf/target/dist/lib/*' infra/deploy/analytics/Placements.java 127.0.0.1:9092</pre>
  */

@@ -1,6 +1,6 @@
--- Queries to begin with, for the tables that `cyxcloud projection` keeps. \d+ TABLE in psql says what a column means.
+-- Example queries for the tables that `cyxcloud projection` maintains. \d+ TABLE in psql describes the columns.
 
--- What is stored, by bucket: all versions, and those that a listing shows.
+-- Storage by bucket: all versions, and current objects.
 select b.name as bucket,
        coalesce(u.name, b.owner_id) as owner,
        count(*) as versions,
@@ -13,7 +13,7 @@ left join current_objects c on c.object_id = o.object_id and c.sequence = o.sequ
 group by 1, 2
 order by sum(o.size_bytes) desc;
 
--- The largest folders of each bucket.
+-- Largest top-level prefixes of each bucket.
 select b.name as bucket, split_part(o.key, '/', 1) as folder, count(*) as objects, sum(o.size_bytes) as bytes
 from current_objects o
 join buckets b using (bucket_id)
@@ -21,7 +21,7 @@ group by 1, 2
 order by bytes desc
 limit 20;
 
--- How whole is what is stored? Chunks by storage class and by what is left of them.
+-- Redundancy: chunks by storage class and available shards.
 select storage_class,
        health,
        coalesce(shards_left, data_shards + parity_shards) as shards_left,
@@ -31,14 +31,14 @@ where health is distinct from 'released'
 group by 1, 2, 3
 order by 1, 3;
 
--- How full is each node, and how many shards does it have?
+-- Utilization and shard count of each node.
 select n.datacenter, n.rack, n.node, n.health,
        round(100.0 * n.kept_bytes / nullif(n.capacity_bytes, 0), 1) as percent_used,
        (select count(*) from shards s where s.node = n.node) as shards
 from nodes n
 order by 1, 2, 3;
 
--- Where is an object? One line a shard.
+-- Object locations, one row per shard.
 select b.name as bucket, o.key, s.stream_id, s.chunk_index, s.shard_index, s.node, n.datacenter
 from current_objects o
 join buckets b using (bucket_id)
@@ -49,7 +49,7 @@ where o.key like '%'
 order by 1, 2, 3, 4, 5
 limit 100;
 
--- Which datacenter could not be lost? Chunks that would have fewer shards than it takes to read them.
+-- Datacenters whose loss would leave chunks with too few shards to be read.
 select lost.datacenter, count(*) as chunks_lost_with_it
 from (select distinct datacenter from nodes) lost
 join chunks c on c.health is distinct from 'released'
@@ -62,7 +62,7 @@ where (select count(distinct s.shard_index)
          and n.health not in ('failed', 'offline')) < c.data_shards
 group by 1;
 
--- Repairs by day: how many, and how long they took from their order.
+-- Repairs by day: count, and average time from request to outcome.
 select date_trunc('day', r.at) as day,
        r.outcome,
        count(*) as shards,
@@ -78,13 +78,13 @@ left join lateral (
 group by 1, 2
 order by 1, 2;
 
--- Which nodes lose shards?
+-- Shard losses by node.
 select node, event, count(*) as shards, max(at) as last
 from shard_losses
 group by 1, 2
 order by 3 desc;
 
--- Uploads that were begun more than a day ago and never completed, and what their parts hold.
+-- Incomplete multipart uploads older than a day, with the size of their parts.
 select b.name as bucket, u.key, u.started_at, count(p.part_number) as parts, coalesce(sum(p.size_bytes), 0) as bytes
 from uploads u
 join buckets b using (bucket_id)
@@ -93,13 +93,13 @@ where u.started_at < now() - interval '1 day'
 group by 1, 2, 3
 order by bytes desc;
 
--- What happened to the nodes lately?
+-- Recent node events.
 select at, node, event, reason
 from node_events
 order by at desc
 limit 50;
 
--- What did tenants use on the days that were closed, by month?
+-- Monthly tenant usage, for closed days only.
 select date_trunc('month', day) as month,
        coalesce(u.name, account) as tenant,
        sum(byte_hours) as byte_hours,
@@ -111,7 +111,7 @@ where kind = 'tenant'
 group by 1, 2
 order by 1 desc, 3 desc;
 
--- What did clients ask lately, how often did it fail, and how long did it take?
+-- Requests in the last hour: counts, errors and latency.
 select bucket,
        operation,
        count(*) as requests,

@@ -1,21 +1,21 @@
 # 3 brokers, 3 metadata instances, 14 storage nodes in 4 datacenters, 2 gateways, repair and a
-# console, each in a container: `docker compose up -d`, then S3 at http://127.0.0.1:9000 with the
-# key pair that `docker compose exec gateway-1 cat /etc/cyxcloud/credentials` shows.
+# console, one per container. Run `docker compose up -d`. S3 is then at http://127.0.0.1:9000, and
+# `docker compose exec gateway-1 cat /etc/cyxcloud/credentials` prints the key pair.
 #
-# `docker compose --profile observe up -d` adds what others make, from their images: the log as tables
-# in PostgreSQL, Prometheus, and Grafana at http://127.0.0.1:3000 with the dashboards. The profile
-# `registry` has an Apicurio Registry: CYXCLOUD_SCHEMA_REGISTRY_URL=http://registry:8080 names it. The
-# profile `relay` has a relay, and a node that takes no connections and is reached there.
+# `docker compose --profile observe up -d` adds third-party images: PostgreSQL with a projection of the
+# event log, Prometheus, and Grafana with the dashboards at http://127.0.0.1:3000. The `registry`
+# profile adds an Apicurio Registry; set CYXCLOUD_SCHEMA_REGISTRY_URL=http://registry:8080 to use it.
+# The `relay` profile adds a relay and a node that is reachable only through that relay.
 #
-# All secrets are in one volume that every container sees: right for one machine of yours. On
-# several, give each process its own files only; `cyxcloud init` says which.
+# All containers share one secrets volume, which is suitable only for a single private machine. On
+# several machines, give each process only its own files, as listed by `cyxcloud init`.
 x-cyxcloud: &cyxcloud
   image: ${CYXCLOUD_IMAGE:-cyxcloud}
   volumes:
     - secrets:/etc/cyxcloud
     - data:/var/lib/cyxcloud
 
-# CYXCLOUD_JAVA_OPTS=-XX:TieredStopAtLevel=1 has 25 processes start sooner on a small machine, and work slower
+# CYXCLOUD_JAVA_OPTS=-XX:TieredStopAtLevel=1 starts the 25 processes faster on a small machine, but lowers throughput
 x-environment: &environment
   CYXCLOUD_JAVA_OPTS: ${CYXCLOUD_JAVA_OPTS:-}
   CYXCLOUD_KAFKA_BOOTSTRAP_SERVERS: broker-1:9092,broker-2:9092,broker-3:9092
@@ -41,7 +41,7 @@ x-role: &role
     topics: {condition: service_completed_successfully}
   healthcheck:
     test: [CMD, /opt/cyxcloud/deploy/container/ready]
-    interval: 30s # each is a process of its own
+    interval: 30s # each check starts a process
     start_period: 5m
 
 services:
@@ -276,7 +276,7 @@ services:
       - ./grafana/dashboards.yaml:/etc/grafana/provisioning/dashboards/dashboards.yaml:ro
       - ../grafana:/dashboards:ro
 
-  registry: # what it forgets when it ends, the next role that starts puts there again
+  registry: # not persistent; the next role that starts registers the schemas again
     image: apicurio/apicurio-registry:3.3.0
     profiles: [registry]
     restart: unless-stopped

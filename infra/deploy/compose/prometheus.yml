@@ -1,4 +1,4 @@
-# Watches the processes of compose.yaml.
+# Scrapes the processes of compose.yaml.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
@@ -33,7 +33,7 @@ scrape_configs:
         labels: {role: console}
       - targets: [projection:9600]
         labels: {role: projection}
-    dns_sd_configs: # those of the profile relay, while they run
+    dns_sd_configs: # processes of the relay profile, while they are running
       - {names: [relay, node-15], type: A, port: 9600}
     relabel_configs:
       - {source_labels: [__meta_dns_name], regex: '(relay|node).*', target_label: role}

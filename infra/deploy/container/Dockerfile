@@ -1,5 +1,5 @@
 # The context is an unpacked distribution: `docker build -f deploy/container/Dockerfile -t cyxcloud .`
-# deploy/container/image makes the same image without a base image from a registry.
+# deploy/container/image builds the same image without a base image from a registry.
 FROM debian:12-slim
 RUN useradd --uid 10001 --user-group --home-dir /var/lib/cyxcloud cyxcloud \
  && install -d -o cyxcloud -g cyxcloud /var/lib/cyxcloud /etc/cyxcloud

@@ -1,5 +1,5 @@
-# What `helm install --set` and a file of your own change. Every process also takes each setting of
-# `cyxcloud config explain` from `environment`.
+# Defaults. Override them with `helm install --set` or a values file. Any setting listed by
+# `cyxcloud config explain` can be passed to all processes through `environment`.
 image:
   repository: cyxcloud
   tag: "" # the chart's appVersion
@@ -13,7 +13,7 @@ clusterDomain: cluster.local
 spread: ScheduleAnyway
 
 kafka:
-  bootstrapServers: "" # of a Kafka of your own, with broker.replicas: 0
+  bootstrapServers: "" # external Kafka cluster; use with broker.replicas: 0
 
 broker:
   replicas: 3
@@ -26,8 +26,8 @@ placement:
   resources: {requests: {cpu: 500m, memory: 1536Mi}, limits: {memory: 1536Mi}}
 
 node:
-  # Shards of a chunk are spread over these. With a zone, its nodes run there only. The machine
-  # that a node runs on is its rack.
+  # A chunk's shards are spread across these datacenters. Setting a zone pins the datacenter's nodes
+  # to that zone. Each node uses its host machine as its rack.
   datacenters:
     - {name: dc1, replicas: 4, zone: ""}
     - {name: dc2, replicas: 4, zone: ""}
@@ -50,12 +50,12 @@ console:
   replicas: 1
   resources: {requests: {cpu: 50m, memory: 768Mi}, limits: {memory: 768Mi}}
 
-# Where nodes outside are reached that take no connections, as behind NAT: each relay has an address
-# of its own, which such a node and the gateways have to know by the same name (node.relays).
+# Relays give access to external nodes that cannot accept connections, for example behind NAT. Each
+# relay has its own address. Those nodes and the gateways must use the same name for it (node.relays).
 relay:
   replicas: 0
   resources: {requests: {cpu: 100m, memory: 768Mi}, limits: {memory: 768Mi}}
   service: {type: LoadBalancer, port: 7201, annotations: {}}
 
-# Who reaches what: S3, relays and metrics everybody, the rest only processes of the cluster.
+# Restricts internal ports to the cluster's processes. S3, relay and metrics ports stay open to all.
 networkPolicy: true

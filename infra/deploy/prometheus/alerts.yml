@@ -1,5 +1,5 @@
-# Alerts of a CyxCloud cluster. `severity: page` wants somebody now, `severity: ticket` in working hours.
-# What to do is in `runbook`; commands are run where the operator's certificate is.
+# CyxCloud alerts. `severity: page` needs immediate action; `severity: ticket` can wait for working hours.
+# `runbook` describes the action. Run its commands on a machine that has the operator certificate.
 groups:
   - name: cyxcloud-data
     rules:
@@ -10,37 +10,37 @@ groups:
         annotations:
           summary: "{{ $value }} chunks of class {{ $labels.class }} cannot be read"
           runbook: >-
-            More nodes are away than the storage class survives. `./cyxcloud node list` says which. Bring them back
-            with their disks: their shards count again at once. Do not remove nodes and do not empty disks. What
-            stays unreadable is named by `./cyxcloud verify`.
+            More nodes are unavailable than the storage class tolerates. Find them with `./cyxcloud node list` and bring
+            them back with their disks; their shards become available immediately. Do not remove nodes or wipe disks.
+            `./cyxcloud verify` lists the data that remains unreadable.
       - alert: CyxCloudDataAtRisk
         expr: sum by (class) (cyxcloud_cluster_chunks{state="critical"}) > 0
         for: 5m
         labels: {severity: page}
         annotations:
-          summary: "{{ $value }} chunks of class {{ $labels.class }} do not survive another loss"
+          summary: "{{ $value }} chunks of class {{ $labels.class }} cannot tolerate another shard loss"
           runbook: >-
-            Repair puts these before everything else. `./cyxcloud status` shows whether it gets on. If nothing is
-            under repair, there is no node to take the shards: bring failed nodes back or add nodes.
+            These chunks have the highest repair priority. Check progress with `./cyxcloud status`. If no repair is
+            running, no node can accept the shards. Restore failed nodes or add nodes.
       - alert: CyxCloudRedundancyReduced
         expr: sum by (class) (cyxcloud_cluster_chunks{state=~"degraded|critical"}) > 0
         for: 1h
         labels: {severity: ticket}
         annotations:
-          summary: "{{ $value }} chunks of class {{ $labels.class }} have missed shards for an hour"
+          summary: "{{ $value }} chunks of class {{ $labels.class }} have been missing shards for an hour"
           runbook: >-
-            A failed node may return within repair.grace, then its shards are rebuilt on others. After an hour
-            there is either much to do (CyxCloudRepairFails is silent, the number falls) or no free node: a cluster needs
-            a node more than the widest class has shards.
+            If a failed node does not return within repair.grace, its shards are rebuilt on other nodes. After an hour,
+            either the backlog is large (the count is falling and CyxCloudRepairFails is not firing) or there is no spare
+            node. A cluster needs one more node than its widest storage class has shards.
       - alert: CyxCloudUnavailable
         expr: max(cyxcloud_cluster_state) == 2
         for: 2m
         labels: {severity: page}
         annotations:
-          summary: "Data cannot be read or written, or it is not known whether it can"
+          summary: "Data cannot be read or written, or availability is unknown"
           runbook: >-
-            `./cyxcloud status` gives the reasons, the worst first. If it cannot ask, look at the brokers, then at
-            placement: /readyz on the metrics port of each process says what it lacks.
+            `./cyxcloud status` lists the causes, most severe first. If the command fails, check the brokers and then
+            placement. /readyz on each process's metrics port reports why the process is not ready.
       - alert: CyxCloudNeedsOperator
         expr: max by (kind) (cyxcloud_cluster_alerts) > 0
         for: 1m
@@ -54,10 +54,9 @@ groups:
         for: 5m
         labels: {severity: page}
         annotations:
-          summary: "Nobody looks at the whole cluster: the alerts on its data are blind"
+          summary: "Cluster-wide metrics are missing, so data alerts cannot fire"
           runbook: >-
-            These figures come from the process that runs the console. Start it, or see why Prometheus does not
-            reach it.
+            The console process exports these metrics. Start it, or find out why Prometheus cannot scrape it.
   - name: cyxcloud-processes
     rules:
       - alert: CyxCloudProcessDown
@@ -65,36 +64,36 @@ groups:
         for: 2m
         labels: {severity: ticket}
         annotations:
-          summary: "{{ $labels.role }} at {{ $labels.instance }} does not answer"
+          summary: "{{ $labels.role }} at {{ $labels.instance }} is not responding"
           runbook: >-
-            Look at the process and its log. One node, gateway or metadata instance that is away loses nothing;
-            if the data suffers, another alert says so.
+            Check the process and its log. One unavailable node, gateway or metadata instance causes no data loss.
+            A separate alert fires if data is affected.
       - alert: CyxCloudMetadataBehind
         expr: max by (instance, table) (cyxcloud_metadata_behind_records) > 10000
         for: 2m
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value }} records of {{ $labels.table }} still to fold"
+          summary: "{{ $labels.instance }} is {{ $value }} records behind on {{ $labels.table }}"
           runbook: >-
-            Reads wait until metadata has caught up. After a restart with lost state stores this ends by itself.
-            Otherwise look at the CPU and disk of the instance, and in its log for a record that fails again and again.
+            Reads wait until metadata has caught up. After a restart with lost state stores, this resolves on its own.
+            Otherwise check the instance's CPU and disk, and search its log for a record that fails repeatedly.
       - alert: CyxCloudLogRefusesRecords
         expr: cyxcloud_kafka_producer_errors_rate > 0
         for: 2m
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.role }} at {{ $labels.instance }} cannot append to the log"
+          summary: "{{ $labels.role }} at {{ $labels.instance }} cannot append to the event log"
           runbook: >-
-            Writes are answered 503 meanwhile. Look at the brokers: are two of three replicas in sync, are their
-            disks full?
+            Writes fail with 503 until this is resolved. Check that two of three replicas are in sync and that the
+            brokers' disks are not full.
       - alert: CyxCloudStreamThreadsFail
         expr: delta(cyxcloud_kafka_streams_threads_failed[10m]) > 2
         labels: {severity: ticket}
         annotations:
-          summary: "Folds at {{ $labels.instance }} fail and start again"
+          summary: "Stream threads at {{ $labels.instance }} keep failing and restarting"
           runbook: >-
-            The log of the process has the fault. Without brokers this is normal; with them it is a full disk under the state stores,
-            or a defect: keep the log.
+            Find the error in the process log. This is expected while the brokers are unavailable. Otherwise the state
+            store disk is full or there is a bug; keep the log.
       - alert: CyxCloudGarbageCollection
         expr: sum by (instance) (rate(jvm_gc_pause_seconds_sum[5m])) > 0.2
         for: 10m
@@ -102,7 +101,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} spends {{ $value | humanizePercentage }} of its time on garbage collection"
           runbook: >-
-            The heap is too small for the load: raise -Xmx by CYXCLOUD_JAVA_OPTS, or lower ingest.bytesInFlightMax.
+            The heap is too small for the load: raise -Xmx through CYXCLOUD_JAVA_OPTS, or lower ingest.bytesInFlightMax.
   - name: cyxcloud-nodes
     rules:
       - alert: CyxCloudDiskNotSound
@@ -112,8 +111,8 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} has a disk that is full or broken"
           runbook: >-
-            `./cyxcloud node show {{ $labels.node }}` has the reason. Full: add room, or nodes. Broken: replace the disk by an empty
-            one and restart the node; what was on it is rebuilt by itself.
+            `./cyxcloud node show {{ $labels.node }}` shows the cause. If the disk is full, add capacity or nodes. If it
+            is broken, replace it with an empty disk and restart the node. Its shards are rebuilt automatically.
       - alert: CyxCloudNodeFull
         expr: cyxcloud_node_used_bytes / cyxcloud_node_capacity_bytes > 0.9
         for: 30m
@@ -121,15 +120,15 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} is {{ $value | humanizePercentage }} full"
           runbook: >-
-            `./cyxcloud rebalance status` shows whether the others are as full. If they are, add nodes; if not, balancing is under
-            way or paused.
+            `./cyxcloud rebalance status` shows whether the other nodes are equally full. If so, add nodes. Otherwise
+            rebalancing is in progress or paused.
       - alert: CyxCloudCorruptShards
         expr: increase(cyxcloud_node_corrupt_shards_total[1d]) > 10
         labels: {severity: ticket}
         annotations:
           summary: "Scrubbing found {{ $value }} corrupt shards on node {{ $labels.node }} in a day"
           runbook: >-
-            Each is rebuilt by itself. So many speak of a dying disk or bad memory: drain the node and test it.
+            The shards are rebuilt automatically. This many suggests a failing disk or bad memory. Drain and test the node.
       - alert: CyxCloudRepairFails
         expr: sum by (task) (rate(cyxcloud_repair_shards_total{outcome="failed"}[15m])) > 0
         for: 30m
@@ -137,8 +136,8 @@ groups:
         annotations:
           summary: "Shards cannot be rebuilt or moved ({{ $labels.task }})"
           runbook: >-
-            `./cyxcloud events --topic repair-events` has the reasons (RepairFailed): nodes that are full, busy or not reachable from
-            the repair process.
+            `./cyxcloud events --topic repair-events` shows the causes (RepairFailed): nodes that are full, busy or
+            unreachable from the repair process.
   - name: cyxcloud-s3
     rules:
       - alert: CyxCloudS3Errors
@@ -150,17 +149,17 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of S3 requests fail"
           runbook: >-
-            cyxcloud_s3_errors_total says with which code. ServiceUnavailable: too few nodes, or metadata does not answer.
-            SlowDown: more load than fits. InternalError: the gateway's log has the fault beside the request id.
+            cyxcloud_s3_errors_total shows the error codes. ServiceUnavailable means too few nodes or unresponsive metadata.
+            SlowDown means overload. For InternalError, search the gateway's log for the request id.
       - alert: CyxCloudS3SlowDown
         expr: sum by (instance) (rate(cyxcloud_s3_errors_total{code="SlowDown"}[5m])) > 1
         for: 10m
         labels: {severity: ticket}
         annotations:
-          summary: "Gateway {{ $labels.instance }} turns requests away"
+          summary: "Gateway {{ $labels.instance }} is throttling requests"
           runbook: >-
-            It has more at once than it takes. Clients retry, so this is slowness, not loss. Add gateways, or raise
-            ingest.bytesInFlightMax where there is memory.
+            The gateway is at its in-flight limit. Clients retry, so latency rises but no data is lost. Add gateways, or
+            raise ingest.bytesInFlightMax if memory allows.
       - alert: CyxCloudS3Slow
         expr: >-
           histogram_quantile(0.99,
@@ -168,7 +167,7 @@ groups:
         for: 10m
         labels: {severity: ticket}
         annotations:
-          summary: "One of a hundred HeadObject takes longer than {{ $value | humanizeDuration }}"
+          summary: "HeadObject p99 latency is {{ $value | humanizeDuration }}"
           runbook: >-
-            A HeadObject is one question to metadata. The dashboard shows where the time goes: metadata's questions, the
-            brokers' acknowledgements, or a gateway without CPU.
+            HeadObject makes a single metadata query. Use the dashboard to find the bottleneck: metadata queries,
+            broker acknowledgements or gateway CPU.

@@ -1,6 +1,6 @@
-# Watches a cluster of `./cyxcloud dev` whose folder is ./data, where Prometheus is started:
+# Scrapes a `./cyxcloud dev` cluster that uses ./data. Start Prometheus from the same directory:
 #   prometheus --config.file=infra/deploy/prometheus/prometheus.yml --storage.tsdb.path=data/prometheus
-# Elsewhere name the processes under static_configs, host and metrics.port, with their label role.
+# For other clusters, list each process under static_configs as host:metrics.port, with a role label.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

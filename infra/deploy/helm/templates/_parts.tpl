@@ -28,13 +28,13 @@ readOnlyRootFilesystem: true
 capabilities: {drop: [ALL]}
 {{- end }}
 
-{{/* A pod's name for all others; its own machine knows it before the name service does. */}}
+{{/* A pod's fully qualified name. The pod can resolve it locally before it appears in DNS. */}}
 {{- define "cyxcloud.host" -}}
 {{- $root := first . -}}
 {{ last . }}.{{ $root.Release.Name }}-{{ index . 1 }}.{{ $root.Release.Namespace }}.svc.{{ $root.Values.clusterDomain }}
 {{- end }}
 
-{{/* Every pod of a role, with a port, separated by commas; brokers are counted from 1. */}}
+{{/* Comma-separated host:port list of a role's pods. Broker ordinals start at 1. */}}
 {{- define "cyxcloud.hosts" -}}
 {{- $root := first . }}{{ $role := index . 1 }}{{ $port := last . }}
 {{- $from := eq $role "broker" | ternary 1 0 }}
@@ -52,7 +52,7 @@ capabilities: {drop: [ALL]}
 {{- if .Values.broker.replicas }}
   value: {{ include "cyxcloud.hosts" (list . "broker" 9092) }}
 {{- else }}
-  value: {{ required "kafka.bootstrapServers: there are no brokers of its own" .Values.kafka.bootstrapServers }}
+  value: {{ required "kafka.bootstrapServers is required when broker.replicas is 0" .Values.kafka.bootstrapServers }}
 {{- end }}
 - {name: CYXCLOUD_KAFKA_WAIT_MAX, value: 10m}
 - name: CYXCLOUD_PLACEMENT_QUERY

@@ -1,13 +1,13 @@
 {{/*
-A role: its pods by name, each with its certificate, and how many of them may be away at once.
+Renders a role's StatefulSet. Each pod has a stable name and its own certificate.
 Takes a dictionary:
-  root       the chart's values, release and so on
+  root       the chart's root context
   role       broker, placement, node, repair, gateway, console or relay
   set        name of the set, when the role has several
-  values     replicas, resources and, for what is kept, storage
-  port       where it listens; none: nowhere
-  env        further variables, as lists of name and value
-  zone       where its pods run; none: anywhere
+  values     replicas, resources and, for stateful roles, storage
+  port       listening port; omit if the role does not listen
+  env        extra environment variables, as (name, value) lists
+  zone       zone to pin the pods to; omit for any zone
 */}}
 {{- define "cyxcloud.role" }}
 {{- $root := .root }}
@@ -37,7 +37,7 @@ spec:
         cyxcloud.io/set: {{ .set | default .role }}
     spec:
       automountServiceAccountToken: false
-      enableServiceLinks: false # its variables would begin as settings do
+      enableServiceLinks: false # the injected variables could share the prefix of the settings
       terminationGracePeriodSeconds: 60
       securityContext: {{- include "cyxcloud.user" . | nindent 8 }}
       topologySpreadConstraints:
@@ -59,7 +59,7 @@ spec:
       {{- end }}
       {{- if ne .role "broker" }}
       initContainers:
-        - name: secrets # of its own files copies that nobody else may read
+        - name: secrets # copies this pod's files with owner-only permissions
           image: {{ include "cyxcloud.image" $root }}
           imagePullPolicy: {{ $root.Values.image.pullPolicy }}
           command: [/opt/cyxcloud/deploy/container/secrets, {{ $holder }}]
@@ -146,7 +146,7 @@ spec:
 {{- end }}
 {{- end }}
 
-{{/* Where others find a role, or one pod of it. */}}
+{{/* Service that exposes a role or one of its pods. */}}
 {{- define "cyxcloud.service" }}
 {{- $service := (index .root.Values .role).service }}
 apiVersion: v1
@@ -167,7 +167,7 @@ spec:
     - {name: {{ .role | eq "gateway" | ternary "s3" .role }}, port: {{ $service.port }}, targetPort: serve}
 {{- end }}
 
-{{/* How a role's pods find each other, and that one of them at a time is stopped on purpose. */}}
+{{/* A role's headless Service for discovery, and a disruption budget of one pod at a time. */}}
 {{- define "cyxcloud.together" }}
 ---
 apiVersion: v1
@@ -177,7 +177,7 @@ metadata:
   labels: {{- include "cyxcloud.labels" . | nindent 4 }}
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true # they need each other to become ready
+  publishNotReadyAddresses: true # pods must reach each other to become ready
   selector: {{- include "cyxcloud.selector" . | nindent 4 }}
 ---
 apiVersion: policy/v1

@@ -6,7 +6,7 @@
 {{- include "cyxcloud.together" (dict "root" $ "role" .) }}
 {{- end }}
 
-{{- /* 22 characters that stay the same for a release */}}
+{{- /* Kafka cluster id: 22 characters, stable for a release */}}
 {{- $id := printf "%s/%s" .Release.Namespace .Release.Name | sha256sum | trunc 16 | b64enc | trimSuffix "==" }}
 {{- $voters := include "cyxcloud.hosts" (list . "broker" 9093) }}
 {{- $broker := list (list "CYXCLOUD_BROKER_VOTERS" $voters) (list "CYXCLOUD_BROKER_CLUSTER_ID" $id) }}
@@ -22,7 +22,7 @@
 {{- include "cyxcloud.role" (dict "root" . "role" "console" "values" .Values.console "port" 9001) }}
 {{- include "cyxcloud.role" (dict "root" . "role" "relay" "values" .Values.relay "port" 7201) }}
 ---
-# Makes topics that are missing; what is there stays as it is.
+# Creates missing topics and leaves existing topics unchanged.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -51,7 +51,7 @@ spec:
       volumes:
         - {name: tmp, emptyDir: {}}
 ---
-# Where S3 clients go.
+# Endpoint for S3 clients.
 {{- include "cyxcloud.service" (dict "root" . "role" "gateway" "name" "s3") }}
 {{- range until (int .Values.relay.replicas) }}
 {{- $name := printf "relay-%d" . }}

@@ -1,5 +1,5 @@
 <configuration>
-  <!-- a command that a person runs: only what is wrong -->
+  <!-- Default for interactive CLI commands: log only problems. -->
   <appender name="ERR" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder><pattern>%-5level %msg%n</pattern></encoder>

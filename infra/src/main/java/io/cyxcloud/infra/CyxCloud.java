@@ -118,10 +118,10 @@ public final class CyxCloud {
     /**
  * The commands that describe all other commands.
  */
-    private static final Set<String> WIDE = Set.of("completion", "manual");
+    private static final Set<String> NEED_ALL_COMMANDS = Set.of("completion", "manual");
 
-    private static final int FAILED = 1;
-    private static final int NOT_UNDERSTOOD = 2;
+    private static final int EXIT_FAILURE = 1;
+    private static final int EXIT_USAGE = 2;
 
     @Option(
             names = "--verbose",
@@ -148,7 +148,7 @@ public final class CyxCloud {
  */
     static CommandLine commandLineFor(String... arguments) {
         return COMMANDS.stream()
-                .filter(_ -> arguments.length > 0 && !WIDE.contains(arguments[0]))
+                .filter(_ -> arguments.length > 0 && !NEED_ALL_COMMANDS.contains(arguments[0]))
                 .filter(type -> type.getAnnotation(Command.class).name().equals(arguments[0]))
                 .findFirst()
                 .map(type -> commandLine(List.of(type)))
@@ -162,8 +162,8 @@ public final class CyxCloud {
         addHelp(line);
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setUsageHelpAutoWidth(true);
-        line.setParameterExceptionHandler(CyxCloud::explainUsage);
-        line.setExecutionExceptionHandler((failure, failed, _) -> command.explain(failure, failed));
+        line.setParameterExceptionHandler(CyxCloud::reportUsageError);
+        line.setExecutionExceptionHandler((failure, failed, _) -> command.reportFailure(failure, failed));
         line.setExecutionStrategy(CyxCloud::run);
         return line;
     }
@@ -193,38 +193,38 @@ public final class CyxCloud {
         boolean callable =
                 command instanceof Runnable || command instanceof java.util.concurrent.Callable;
         if (!callable && command.getClass().isAnnotationPresent(Command.class)) {
-            Integer helped = CommandLine.executeHelpRequest(result);
-            if (helped == null) {
+            Integer helpExitCode = CommandLine.executeHelpRequest(result);
+            if (helpExitCode == null) {
                 last.commandSpec().commandLine().usage(System.err);
-                return NOT_UNDERSTOOD;
+                return EXIT_USAGE;
             }
-            return helped;
+            return helpExitCode;
         }
         return new CommandLine.RunLast().execute(result);
     }
 
-    private static int explainUsage(ParameterException failure, String[] arguments) {
+    private static int reportUsageError(ParameterException failure, String[] arguments) {
         CommandLine line = failure.getCommandLine();
         PrintWriter err = line.getErr();
         err.println("cyxcloud: " + failure.getMessage());
         if (!UnmatchedArgumentException.printSuggestions(failure, err)) {
             err.println("Try '" + line.getCommandSpec().qualifiedName() + " --help'.");
         }
-        return NOT_UNDERSTOOD;
+        return EXIT_USAGE;
     }
 
-    private int explain(Exception failure, CommandLine failed) {
+    private int reportFailure(Exception failure, CommandLine failed) {
         PrintWriter err = failed.getErr();
         if (verbose) {
             failure.printStackTrace(err);
-            return FAILED;
+            return EXIT_FAILURE;
         }
-        boolean ours = failure instanceof OperatorException || failure instanceof ConfigException;
+        boolean expected = failure instanceof OperatorException || failure instanceof ConfigException;
         err.println(
                 "cyxcloud: "
-                        + (ours ? failure.getMessage() : firstLine(failure))
-                        + (ours ? "" : " (use --verbose for a stack trace)"));
-        return FAILED;
+                        + (expected ? failure.getMessage() : firstLine(failure))
+                        + (expected ? "" : " (use --verbose for a stack trace)"));
+        return EXIT_FAILURE;
     }
 
     private static String firstLine(Throwable failure) {

@@ -24,7 +24,7 @@ class CyxCloudTest {
     }
 
     @Test
-    void aCommandIsTheSameWithoutTheOthers() {
+    void commandLoadedAloneHasSameUsage() {
         CyxCloud.commandLine()
                 .getSubcommands()
                 .forEach((name, command) ->
@@ -36,7 +36,7 @@ class CyxCloudTest {
     }
 
     @Test
-    void aTypingErrorIsTwoLinesAndCode2() {
+    void typoPrintsTwoLinesAndExitsWith2() {
         assertThat(run("evnts")).isEqualTo(2);
         assertThat(err.toString()).contains("evnts").contains("events");
         assertThat(err.toString().lines().count()).isLessThanOrEqualTo(2);
@@ -44,8 +44,8 @@ class CyxCloudTest {
     }
 
     @Test
-    void anErrorIsOneLineAndCode1(@TempDir Path folder) {
-        assertThat(run("config", "check", folder.resolve("none").toString())).isEqualTo(1);
+    void failurePrintsOneLineAndExitsWith1(@TempDir Path directory) {
+        assertThat(run("config", "check", directory.resolve("none").toString())).isEqualTo(1);
         assertThat(err.toString())
                 .startsWith("cyxcloud: ")
                 .contains("none cannot be read: no such file");
@@ -53,19 +53,19 @@ class CyxCloudTest {
     }
 
     @Test
-    void anEndpointThatIsDownIsToldAtOnce() {
+    void reportsUnreachableEndpointImmediately() {
         assertThat(run("ls", "--endpoint", "http://127.0.0.1:1")).isEqualTo(1);
         assertThat(err.toString()).contains("connection refused by http://127.0.0.1:1");
     }
 
     @Test
-    void verboseShowsTheStack(@TempDir Path folder) {
-        run("config", "check", "--verbose", folder.resolve("none").toString());
+    void verbosePrintsStackTrace(@TempDir Path directory) {
+        run("config", "check", "--verbose", directory.resolve("none").toString());
         assertThat(err.toString()).contains("\tat io.cyxcloud");
     }
 
     @Test
-    void unknownTopicsAreNamedWithTheKnownOnes() {
+    void unknownTopicErrorListsKnownTopics() {
         assertThat(run("events", "--topic", "objects", "--bootstrap", "127.0.0.1:1")).isEqualTo(1);
         assertThat(err.toString())
                 .contains("unknown topic objects; available topics:")
@@ -73,16 +73,16 @@ class CyxCloudTest {
     }
 
     @Test
-    void aPlaceWithoutAnExportIsTold(@TempDir Path folder) {
-        assertThat(run("log", "verify", "--from", folder.toString())).isEqualTo(1);
-        assertThat(err.toString()).contains("there is no export in " + folder);
+    void reportsLocationWithoutExport(@TempDir Path directory) {
+        assertThat(run("log", "verify", "--from", directory.toString())).isEqualTo(1);
+        assertThat(err.toString()).contains("there is no export in " + directory);
         assertThat(run("log", "verify", "--from", "s3:///x")).isEqualTo(1);
         assertThat(err.toString()).contains("'s3:///x' has no bucket name");
     }
 
     @Test
-    void certificatesAreListedForPeopleAndForPrograms(@TempDir Path folder) {
-        String pki = folder.resolve("pki").toString();
+    void listsCertificatesAsTextAndJson(@TempDir Path directory) {
+        String pki = directory.resolve("pki").toString();
         assertThat(run("pki", "init", "--dir", pki)).isZero();
         assertThat(run("pki", "issue", "--dir", pki, "--role", "node", "--name", "n1")).isZero();
         assertThat(run("pki", "list", "--dir", pki)).isZero();

@@ -15,7 +15,7 @@ public interface BodySink {
 
     /**
  * Registers a callback that runs on the writing thread whenever {@link #write} has been blocked for a while. Sinks that never block for long need not call it.
- * @param behind replaces any previous callback
+ * @param callback replaces any previous callback
  */
-    default void whenBehind(Runnable behind) {}
+    default void onBackpressure(Runnable callback) {}
 }

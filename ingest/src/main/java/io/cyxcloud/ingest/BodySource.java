@@ -15,7 +15,7 @@ public interface BodySource {
 
     /**
  * Registers a callback that runs on the reading thread whenever {@link #read} has been blocked for a while, so that the reader can release idle resources. Sources that never block need not call it.
- * @param paused replaces any previous callback; its exceptions propagate from the read
+ * @param callback replaces any previous callback; its exceptions propagate from the read
  */
-    default void whenPaused(Runnable paused) {}
+    default void onStall(Runnable callback) {}
 }

@@ -29,9 +29,9 @@ public record ChunkTarget(long mapEpoch, List<NodeInfo> nodes, List<NodeInfo> al
         return (int)
                 Math.min(
                         nodes.size(),
-                        nodes.stream().filter(node -> node.health().takesShards()).count()
+                        nodes.stream().filter(node -> node.health().acceptsShards()).count()
                                 + alternates.stream()
-                                        .filter(node -> node.health().takesShards())
+                                        .filter(node -> node.health().acceptsShards())
                                         .count());
     }
 }

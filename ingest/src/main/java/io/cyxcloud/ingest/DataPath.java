@@ -5,7 +5,7 @@ import io.cyxcloud.ingest.read.LabelReader;
 import io.cyxcloud.ingest.read.PrefetchingReader;
 import io.cyxcloud.ingest.seal.KeyRing;
 import io.cyxcloud.ingest.shards.DataPathLog;
-import io.cyxcloud.ingest.shards.ShardReports;
+import io.cyxcloud.ingest.shards.ShardFailureReporter;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.ingest.shards.Workspace;
 import io.cyxcloud.ingest.write.PipelinedWriter;
@@ -38,7 +38,7 @@ public final class DataPath {
                         directory,
                         transport,
                         keys,
-                        new ShardReports(log, reporter),
+                        new ShardFailureReporter(log, reporter),
                         workspace);
         this.inlineBodies = new InlineBodies(keys);
     }
@@ -56,7 +56,7 @@ public final class DataPath {
                 config,
                 directory,
                 transport,
-                new ShardReports(log, reporter),
+                new ShardFailureReporter(log, reporter),
                 new Workspace(config.bytesInFlightMax(), config.admissionTimeoutMs()));
     }
 

@@ -98,8 +98,8 @@ public record IngestConfig(
                 LEASE_MS_DEFAULT);
     }
 
-    private static void require(boolean holds, String name, long value, String expected) {
-        if (!holds) {
+    private static void require(boolean condition, String name, long value, String expected) {
+        if (!condition) {
             throw new IllegalArgumentException(name + " " + value + ": expected " + expected);
         }
     }

@@ -5,20 +5,20 @@ import io.cyxcloud.ingest.core.ChunkPlan;
 import io.cyxcloud.ingest.seal.KeyChoice;
 import io.cyxcloud.ingest.seal.KeyProvider;
 import io.cyxcloud.ingest.seal.KeyRing;
-import io.cyxcloud.ingest.seal.LoneSegment;
+import io.cyxcloud.ingest.seal.EncryptedSegment;
 import java.nio.charset.StandardCharsets;
 
 /**
  * Encrypts and decrypts bodies that are stored inline in the event log. An inline body is a single segment whose associated data marks it as inline. Thread-safe.
  */
 public final class InlineBodies {
-    private static final byte[] ASSOCIATED = "cyx-inline".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] ASSOCIATED_DATA = "cyx-inline".getBytes(StandardCharsets.US_ASCII);
 
     private final KeyRing ring;
     private final KeyProvider keys;
 
     public InlineBodies(KeyRing ring) {
-        this(ring, KeyChoice.USUAL);
+        this(ring, KeyChoice.DEFAULT);
     }
 
     private InlineBodies(KeyRing ring, KeyChoice choice) {
@@ -38,20 +38,20 @@ public final class InlineBodies {
  * Encrypts a body of at most 64 KiB with a new data key.
  * @throws IngestException {@code KEY}
  */
-    public ObjectBody.Inline seal(byte[] body) {
+    public ObjectBody.Inline encrypt(byte[] body) {
         if (body.length > ChunkPlan.SEGMENT_BYTES) {
             throw new IllegalArgumentException("body of " + body.length + " bytes is too large to store inline");
         }
-        LoneSegment sealed = LoneSegment.seal(keys, ASSOCIATED, body);
-        return new ObjectBody.Inline(sealed.key(), sealed.sealed(), body.length);
+        EncryptedSegment segment = EncryptedSegment.encrypt(keys, ASSOCIATED_DATA, body);
+        return new ObjectBody.Inline(segment.key(), segment.ciphertext(), body.length);
     }
 
     /**
- * Decrypts a body produced by {@link #seal}.
+ * Decrypts a body produced by {@link #encrypt}.
  * @throws IngestException {@code KEY} or {@code CORRUPT}
  */
-    public byte[] open(ObjectBody.Inline body) {
-        byte[] plain = new LoneSegment(body.key(), body.sealed()).open(keys, ASSOCIATED);
+    public byte[] decrypt(ObjectBody.Inline body) {
+        byte[] plain = new EncryptedSegment(body.key(), body.ciphertext()).decrypt(keys, ASSOCIATED_DATA);
         if (plain == null || plain.length != body.lengthBytes()) {
             throw new IngestException(
                     IngestException.Kind.CORRUPT, "inline body does not match its authentication tag");

@@ -18,7 +18,7 @@ public interface ShardRebuilder {
         /**
  * The target node already had the shard, and its content matches its hash.
  */
-        record Sound(int sizeBytes, Bytes blake3) implements Outcome {}
+        record Intact(int sizeBytes, Bytes blake3) implements Outcome {}
 
         /**
  * The shard was copied or reconstructed and is durable on the target node.
@@ -38,7 +38,7 @@ public interface ShardRebuilder {
         /**
  * The reconstructed shard does not match the hash recorded on the target node. Either that record is wrong, or a source shard is wrong despite matching its own hash. The shard was not pushed. It must not be pushed to another node either, because that node could not detect the mismatch.
  */
-        record Doubtful(String reason) implements Outcome {}
+        record HashMismatch(String reason) implements Outcome {}
     }
 
     /**

@@ -36,7 +36,7 @@ public interface StreamWriter {
     /**
  * Returns a writer that labels its streams with their origin, so that objects can be recovered from them if metadata is lost.
  */
-    default StreamWriter writing(StreamOrigin origin) {
+    default StreamWriter withOrigin(StreamOrigin origin) {
         return this;
     }
 

@@ -13,7 +13,7 @@ import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.ingest.ShardRebuilder.Outcome.Rebuilt;
-import io.cyxcloud.ingest.ShardRebuilder.Outcome.Sound;
+import io.cyxcloud.ingest.ShardRebuilder.Outcome.Intact;
 import io.cyxcloud.ingest.core.ChunkSizing;
 import io.cyxcloud.ingest.seal.FileKeyProvider;
 import io.cyxcloud.ingest.shards.ShardTransport;
@@ -44,7 +44,7 @@ class DataPathNetworkTest {
             new IngestConfig(
                     new ChunkSizing.Fixed(1 << 20), 16 << 10, 32L << 20, 3, 2, 10_000, 20, 1_000);
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private final long seed = Long.getLong("seed", System.nanoTime());
     private final Random random = new Random(seed);
     private final List<RealNode> nodes = new ArrayList<>();
@@ -57,12 +57,12 @@ class DataPathNetworkTest {
     @BeforeEach
     void open() throws IOException {
         System.out.println("seed " + seed);
-        TestCertificates certificates = new TestCertificates(folder);
+        TestCertificates certificates = new TestCertificates(directory);
         threads = new NetThreads(2, "test-net");
         List<NodeInfo> infos = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
             String name = "n" + i;
-            Path disk = Files.createDirectory(folder.resolve("disk-" + name));
+            Path disk = Files.createDirectory(directory.resolve("disk-" + name));
             nodes.add(new RealNode(name, disk, certificates.issue("node", name), threads));
             infos.add(nodes.getLast().info);
         }
@@ -76,13 +76,13 @@ class DataPathNetworkTest {
                         CONFIG,
                         log,
                         transport,
-                        FileKeyProvider.open(folder.resolve("kek")),
+                        FileKeyProvider.open(directory.resolve("kek")),
                         log,
                         "gateway");
     }
 
     @AfterEach
-    void everythingIsGivenBack() {
+    void assertAllMemoryReleased() {
         await().atMost(Duration.ofSeconds(10))
                 .untilAsserted(() -> {
                     assertThat(path.freeBytes()).isEqualTo(CONFIG.bytesInFlightMax());
@@ -101,12 +101,12 @@ class DataPathNetworkTest {
     }
 
     private StreamManifest write(byte[] body) throws IOException {
-        ByteBuffer left = ByteBuffer.wrap(body);
+        ByteBuffer remaining = ByteBuffer.wrap(body);
         BodySource source =
                 into -> {
-                    int count = Math.min(left.remaining(), into.remaining());
-                    into.put(left.slice(left.position(), count));
-                    left.position(left.position() + count);
+                    int count = Math.min(remaining.remaining(), into.remaining());
+                    into.put(remaining.slice(remaining.position(), count));
+                    remaining.position(remaining.position() + count);
                     return count == 0 ? -1 : count;
                 };
         return path.writer()
@@ -128,7 +128,7 @@ class DataPathNetworkTest {
         return out.array();
     }
 
-    private void allStored(StreamManifest stream) {
+    private void awaitAllShardsStored(StreamManifest stream) {
         await().atMost(Duration.ofSeconds(10))
                 .ignoreException(CompletionException.class)
                 .until(() -> {
@@ -144,17 +144,17 @@ class DataPathNetworkTest {
     }
 
     @Test
-    void anyTwoOfSixNodesMayBeGone() throws IOException {
+    void readsSurviveLossOfTwoOfSixNodes() throws IOException {
         byte[] body = body((5 << 20) + 3);
         StreamManifest stream = write(body);
-        allStored(stream);
+        awaitAllShardsStored(stream);
         assertThat(read(stream, 0, body.length)).isEqualTo(body);
         nodes.get(1).stopListening();
         byte[] second = body(70_000);
-        StreamManifest withOneGone = write(second);
+        StreamManifest writtenWithOneNodeDown = write(second);
         nodes.get(4).stopListening();
         assertThat(read(stream, 0, body.length)).isEqualTo(body);
-        assertThat(read(withOneGone, 0, second.length)).isEqualTo(second);
+        assertThat(read(writtenWithOneNodeDown, 0, second.length)).isEqualTo(second);
         assertThat(read(stream, 1_000_000, 100_000))
                 .isEqualTo(java.util.Arrays.copyOfRange(body, 1_000_000, 1_100_000));
         assertThatThrownBy(() -> write(second))
@@ -168,10 +168,10 @@ class DataPathNetworkTest {
     }
 
     @Test
-    void aFlippedBitOnADiskIsReadAroundReportedAndRepaired() throws IOException {
+    void bitFlipOnDiskIsMaskedReportedAndRepaired() throws IOException {
         byte[] body = body(900_000);
         StreamManifest stream = write(body);
-        allStored(stream);
+        awaitAllShardsStored(stream);
         ShardId shard = new ShardId(new ChunkId(stream.stream(), 0), 2);
         nodes.get(2).flipOnDisk(shard);
         assertThat(read(stream, 0, body.length)).isEqualTo(body);
@@ -184,7 +184,7 @@ class DataPathNetworkTest {
         ChunkLocation location = log.locate(stream.stream(), 0, 1).getFirst();
         Map<Integer, NodeInfo> target = Map.of(2, nodes.get(2).info);
         assertThat(rebuilder.rebuild(location, target).get(2)).isInstanceOf(Rebuilt.class);
-        assertThat(rebuilder.rebuild(location, target).get(2)).isInstanceOf(Sound.class);
+        assertThat(rebuilder.rebuild(location, target).get(2)).isInstanceOf(Intact.class);
         nodes.get(0).stopListening();
         nodes.get(5).stopListening();
         assertThat(read(stream, 0, body.length)).isEqualTo(body);

@@ -24,7 +24,7 @@ import io.cyxcloud.events.value.StreamManifest;
 import io.cyxcloud.ingest.ShardRebuilder.Outcome;
 import io.cyxcloud.ingest.ShardRebuilder.Outcome.Failed;
 import io.cyxcloud.ingest.ShardRebuilder.Outcome.Rebuilt;
-import io.cyxcloud.ingest.ShardRebuilder.Outcome.Sound;
+import io.cyxcloud.ingest.ShardRebuilder.Outcome.Intact;
 import io.cyxcloud.ingest.SimulatedCluster.Fault;
 import io.cyxcloud.ingest.core.ChunkSizing;
 import io.cyxcloud.ingest.read.LabelReader.LabelledChunk;
@@ -61,7 +61,7 @@ class DataPathTest {
             new IngestConfig(
                     new ChunkSizing.Fixed(LARGE_CHUNK), 16 << 10, 64L << 20, 3, 2, 10_000, 20, 100);
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private final long seed = Long.getLong("seed", System.nanoTime());
     private final Random random = new Random(seed);
     private SimulatedCluster cluster = new SimulatedCluster(14, random);
@@ -82,14 +82,14 @@ class DataPathTest {
                         config,
                         cluster,
                         cluster,
-                        FileKeyProvider.open(folder.resolve("kek")),
+                        FileKeyProvider.open(directory.resolve("kek")),
                         cluster,
                         "gateway");
     }
 
     @AfterEach
-    void everythingIsGivenBack() {
-        cluster.letGo();
+    void assertAllMemoryReleased() {
+        cluster.resumeHungNodes();
         await().atMost(Duration.ofSeconds(10))
                 .untilAsserted(() -> {
                     assertThat(path.freeBytes()).isEqualTo(config.bytesInFlightMax());
@@ -108,15 +108,15 @@ class DataPathTest {
  * Returns a source that delivers a random number of bytes per read.
  */
     private BodySource source(byte[] body) {
-        ByteBuffer left = ByteBuffer.wrap(body);
+        ByteBuffer remaining = ByteBuffer.wrap(body);
         return into -> {
-            if (!left.hasRemaining()) {
+            if (!remaining.hasRemaining()) {
                 return -1;
             }
-            int count = Math.min(left.remaining(), into.remaining());
+            int count = Math.min(remaining.remaining(), into.remaining());
             count = random.nextBoolean() ? count : 1 + random.nextInt(count);
-            into.put(left.slice(left.position(), count));
-            left.position(left.position() + count);
+            into.put(remaining.slice(remaining.position(), count));
+            remaining.position(remaining.position() + count);
             return count;
         };
     }
@@ -135,7 +135,7 @@ class DataPathTest {
 
     private StreamManifest write(byte[] body, long length) throws IOException {
         StreamWriter writer = path.writer();
-        return (random.nextBoolean() ? writer : writer.writing(origin()))
+        return (random.nextBoolean() ? writer : writer.withOrigin(origin()))
                 .write(
                         new StreamId(UUID.randomUUID()),
                         StorageClass.STANDARD,
@@ -166,22 +166,22 @@ class DataPathTest {
         return out;
     }
 
-    private void readsBack(StreamManifest stream, byte[] body) throws IOException {
+    private void assertReadsBack(StreamManifest stream, byte[] body) throws IOException {
         assertThat(read(List.of(stream), 0, body.length)).isEqualTo(body);
     }
 
-    private void someRangesReadBack(List<StreamManifest> streams, byte[] body) throws IOException {
+    private void assertRandomRangesReadBack(List<StreamManifest> streams, byte[] body) throws IOException {
         for (int i = 0; i < 5 && body.length > 0; i++) {
             int from = random.nextInt(body.length);
-            int most = random.nextBoolean() ? 200_000 : body.length;
-            int length = 1 + random.nextInt(Math.min(most, body.length - from));
+            int lengthMax = random.nextBoolean() ? 200_000 : body.length;
+            int length = 1 + random.nextInt(Math.min(lengthMax, body.length - from));
             assertThat(read(streams, from, length))
                     .isEqualTo(java.util.Arrays.copyOfRange(body, from, from + length));
         }
     }
 
     @Test
-    void theLeaseIsMeasuredByTheLogsTime() throws IOException {
+    void leaseIsBasedOnLogTime() throws IOException {
         cluster.logMs = 5_000_000_000_000L; // in the year 2128
         StreamManifest stream = write(body(1_000), 1_000);
         assertThat(stream.leaseEndMs()).isEqualTo(5_000_000_000_000L + CONFIG.leaseMs());
@@ -192,20 +192,20 @@ class DataPathTest {
     }
 
     @Test
-    void chunksSayWhatTheyBelongTo() throws IOException {
+    void chunkLabelsRecordStreamOrigin() throws IOException {
         StreamOrigin origin = origin();
         for (int size : new int[] {1, 20_000, CHUNK, 2 * CHUNK + 70_000}) {
             byte[] body = body(size);
             StreamManifest stream =
                     path.writer()
-                            .writing(origin)
+                            .withOrigin(origin)
                             .with(_ -> new ClientKey(new byte[ClientKey.KEY_BYTES]))
                             .write(
                                     new StreamId(UUID.randomUUID()),
                                     StorageClass.STANDARD,
                                     source(body),
                                     random.nextBoolean() ? size : StreamWriter.UNKNOWN_LENGTH);
-            allStored(stream);
+            awaitAllShardsStored(stream);
             for (int index : Set.of(6, 9, 11, 13)) { // shard 9 holds most of the label
                 cluster.lose(new ShardId(new ChunkId(stream.stream(), 0), index));
             }
@@ -215,9 +215,9 @@ class DataPathTest {
                 int index = chunk.chunk().index();
                 assertThat(found.last()).isEqualTo(index == stream.chunkCount() - 1);
                 if (found.last()) {
-                    StreamManifest again =
+                    StreamManifest recovered =
                             found.label().manifest(stream.stream(), index, found.plainBytes());
-                    assertThat(again)
+                    assertThat(recovered)
                             .usingRecursiveComparison()
                             .ignoringFields("leaseEndMs")
                             .isEqualTo(stream);
@@ -227,7 +227,7 @@ class DataPathTest {
     }
 
     @Test
-    void aChunkWithoutALabelHasNone() throws IOException {
+    void streamWithoutOriginHasNoLabel() throws IOException {
         StreamManifest stream =
                 path.writer()
                         .write(
@@ -240,7 +240,7 @@ class DataPathTest {
     }
 
     @Test
-    void whatAClientsKeySealedNoOtherKeyOpens() throws IOException {
+    void clientKeyStreamRejectsOtherKeys() throws IOException {
         KeyChoice one = _ -> new ClientKey(new byte[ClientKey.KEY_BYTES]);
         byte[] body = body(CHUNK + 70_000);
         List<StreamManifest> streams =
@@ -255,7 +255,7 @@ class DataPathTest {
         assertThat(read(path.reader().with(one), streams, CHUNK - 5, 10))
                 .isEqualTo(java.util.Arrays.copyOfRange(body, CHUNK - 5, CHUNK + 5));
         byte[] other = body(ClientKey.KEY_BYTES);
-        for (KeyChoice wrong : List.of(KeyChoice.USUAL, (KeyChoice) _ -> new ClientKey(other))) {
+        for (KeyChoice wrong : List.of(KeyChoice.DEFAULT, (KeyChoice) _ -> new ClientKey(other))) {
             assertThatThrownBy(() -> read(path.reader().with(wrong), streams, 0, 1))
                     .isInstanceOfSatisfying(
                             IngestException.class,
@@ -264,7 +264,7 @@ class DataPathTest {
     }
 
     @Test
-    void bodiesOfAllSizesComeBackWholeAndInRanges() throws IOException {
+    void roundTripsBodiesOfAllSizesFullyAndInRanges() throws IOException {
         use(cluster, LARGE_CHUNKS);
         int[] sizes = {
             0,
@@ -286,31 +286,31 @@ class DataPathTest {
                     write(body, random.nextBoolean() ? size : StreamWriter.UNKNOWN_LENGTH);
             assertThat(stream.lengthBytes()).isEqualTo(size);
             assertThat(stream.chunkCount()).isEqualTo(Math.ceilDiv(size, LARGE_CHUNK));
-            readsBack(stream, body);
-            someRangesReadBack(List.of(stream), body);
+            assertReadsBack(stream, body);
+            assertRandomRangesReadBack(List.of(stream), body);
             all.add(stream);
             joined.put(body);
         }
         byte[] concatenation = java.util.Arrays.copyOf(joined.array(), joined.position());
-        someRangesReadBack(all, concatenation);
+        assertRandomRangesReadBack(all, concatenation);
     }
 
     @Test
-    void chunksOfAStreamOfUnknownLengthGrowAndComeBack() throws IOException {
+    void chunksGrowWhenLengthIsUnknown() throws IOException {
         var sizing = new ChunkSizing.BandwidthDelay(1_000_000, 1, CHUNK / 4, CHUNK / 2, CHUNK / 4);
         use(cluster, new IngestConfig(sizing, 16 << 10, 32L << 20, 3, 2, 10_000, 20, 100));
         byte[] body = body(64 * (CHUNK / 4) + 3 * (CHUNK / 2) + 17);
         StreamManifest stream = write(body, StreamWriter.UNKNOWN_LENGTH);
         assertThat(stream.sizes()).isEqualTo(new ChunkSizes(CHUNK / 4, CHUNK / 2));
         assertThat(stream.chunkCount()).isEqualTo(64 + 4);
-        readsBack(stream, body);
-        someRangesReadBack(List.of(stream), body);
+        assertReadsBack(stream, body);
+        assertRandomRangesReadBack(List.of(stream), body);
     }
 
     @Test
-    void everyStreamHasAKeyAndNoncesOfItsOwn() throws IOException {
+    void everyStreamHasUniqueKeyAndNoncePrefix() throws IOException {
         byte[] body = body(1000);
-        FileKeyProvider keys = FileKeyProvider.open(folder.resolve("kek"));
+        FileKeyProvider keys = FileKeyProvider.open(directory.resolve("kek"));
         Set<Bytes> secrets = new HashSet<>();
         Set<Bytes> prefixes = new HashSet<>();
         for (int i = 0; i < 50; i++) {
@@ -325,35 +325,35 @@ class DataPathTest {
     }
 
     @Test
-    void anyFourFailuresAreHiddenAndReported() throws IOException {
+    void readsSurviveAnyFourFailures() throws IOException {
         for (int round = 0; round < 8; round++) {
             byte[] body = body(1 + random.nextInt(2 * CHUNK));
             StreamManifest stream = write(body, body.length);
-            allStored(stream);
-            List<NodeInfo> hit = cluster.someNodes(4);
-            for (NodeInfo node : hit) {
+            awaitAllShardsStored(stream);
+            List<NodeInfo> faultyNodes = cluster.randomNodes(4);
+            for (NodeInfo node : faultyNodes) {
                 switch (random.nextInt(4)) {
                     case 0 -> cluster.faults.put(node.id(), Fault.DOWN);
                     case 1 -> cluster.faults.put(node.id(), Fault.KNOWN_DOWN);
-                    case 2 -> onNode(stream, node).forEach(cluster::lose);
-                    default -> onNode(stream, node).forEach(cluster.checkedCorrupt::add);
+                    case 2 -> shardsOnNode(stream, node).forEach(cluster::lose);
+                    default -> shardsOnNode(stream, node).forEach(cluster.failingChecksum::add);
                 }
             }
-            readsBack(stream, body);
-            someRangesReadBack(List.of(stream), body);
+            assertReadsBack(stream, body);
+            assertRandomRangesReadBack(List.of(stream), body);
             cluster.faults.clear();
-            cluster.checkedCorrupt.clear();
+            cluster.failingChecksum.clear();
         }
     }
 
-    private void allStored(StreamManifest stream) {
+    private void awaitAllShardsStored(StreamManifest stream) {
         await().atMost(Duration.ofSeconds(10))
                 .until(() ->
-                        cluster.nodes.stream().mapToLong(n -> onNode(stream, n).size()).sum()
+                        cluster.nodes.stream().mapToLong(n -> shardsOnNode(stream, n).size()).sum()
                                 == 14L * stream.chunkCount());
     }
 
-    private List<ShardId> onNode(StreamManifest stream, NodeInfo node) {
+    private List<ShardId> shardsOnNode(StreamManifest stream, NodeInfo node) {
         List<ShardId> held = new ArrayList<>();
         for (int chunk = 0; chunk < stream.chunkCount(); chunk++) {
             for (int index = 0; index < 14; index++) {
@@ -367,31 +367,31 @@ class DataPathTest {
     }
 
     @Test
-    void fiveFailuresAreToldAndTheReadWorksAgainLater() throws IOException {
+    void readFailsWithFiveNodesDownUntilOneReturns() throws IOException {
         byte[] body = body(CHUNK + 5);
         StreamManifest stream = write(body, body.length);
-        allStored(stream);
-        cluster.someNodes(5).forEach(node -> cluster.faults.put(node.id(), Fault.DOWN));
+        awaitAllShardsStored(stream);
+        cluster.randomNodes(5).forEach(node -> cluster.faults.put(node.id(), Fault.DOWN));
         assertThatThrownBy(() -> read(List.of(stream), 0, body.length))
                 .isInstanceOfSatisfying(
                         IngestException.class,
                         e -> assertThat(e.kind()).isEqualTo(IngestException.Kind.UNREADABLE))
                 .hasMessageContaining("9 of 14 shards are readable, 10 are needed");
         cluster.faults.remove(cluster.faults.keySet().iterator().next());
-        readsBack(stream, body);
+        assertReadsBack(stream, body);
     }
 
     @Test
     void missingAndCorruptShardsAreReportedOnce() throws IOException {
         byte[] body = body(100_000);
         StreamManifest stream = write(body, body.length);
-        allStored(stream);
+        awaitAllShardsStored(stream);
         ShardId missing = new ShardId(new ChunkId(stream.stream(), 0), 2);
         ShardId corrupt = new ShardId(new ChunkId(stream.stream(), 0), 5);
         cluster.lose(missing);
-        cluster.checkedCorrupt.add(corrupt);
-        readsBack(stream, body);
-        readsBack(stream, body);
+        cluster.failingChecksum.add(corrupt);
+        assertReadsBack(stream, body);
+        assertReadsBack(stream, body);
         await().atMost(Duration.ofSeconds(5)).until(() -> cluster.reports.size() >= 2);
         assertThat(cluster.reports).hasSize(2);
         assertThat(cluster.reports)
@@ -404,15 +404,15 @@ class DataPathTest {
     }
 
     @Test
-    void bytesThatOnlyTheTagShowsToBeWrongAreTracedAndReadAround() throws IOException {
+    void silentCorruptionIsLocatedAndMasked() throws IOException {
         byte[] body = body(CHUNK + 100_000);
         StreamManifest stream = write(body, body.length);
-        allStored(stream);
+        awaitAllShardsStored(stream);
         ChunkId chunk = new ChunkId(stream.stream(), 0);
         cluster.flipSilently(new ShardId(chunk, 1));
         cluster.flipSilently(new ShardId(chunk, 7));
         cluster.flipSilently(new ShardId(chunk, 11));
-        readsBack(stream, body);
+        assertReadsBack(stream, body);
         await().atMost(Duration.ofSeconds(5)).until(() -> cluster.reports.size() >= 3);
         assertThat(cluster.reports)
                 .allMatch(ShardCorrupt.class::isInstance)
@@ -421,7 +421,7 @@ class DataPathTest {
     }
 
     @Test
-    void whatCannotBeTracedIsNeverReturned() throws IOException {
+    void unauthenticatedDataIsNeverReturned() throws IOException {
         byte[] body = body(100_000);
         StreamManifest stream = write(body, body.length);
         StreamManifest other = write(body(100_000), body.length);
@@ -440,27 +440,27 @@ class DataPathTest {
     }
 
     @Test
-    void aSlowShardIsHedged() throws IOException {
+    void hedgesSlowShardReads() throws IOException {
         byte[] body = body(CHUNK);
         StreamManifest stream = write(body, body.length);
-        allStored(stream);
-        cluster.someNodes(3).forEach(node -> cluster.faults.put(node.id(), Fault.HANGS));
-        readsBack(stream, body);
+        awaitAllShardsStored(stream);
+        cluster.randomNodes(3).forEach(node -> cluster.faults.put(node.id(), Fault.HANGS));
+        assertReadsBack(stream, body);
     }
 
     @Test
-    void slowNodesDoNotHoldUpAWriteAndFinishLater() throws IOException {
-        cluster.someNodes(3).forEach(node -> cluster.faults.put(node.id(), Fault.HANGS));
+    void slowNodesDoNotBlockWriteAndFinishLater() throws IOException {
+        cluster.randomNodes(3).forEach(node -> cluster.faults.put(node.id(), Fault.HANGS));
         byte[] body = body(2 * CHUNK);
         StreamManifest stream = write(body, body.length);
-        readsBack(stream, body);
-        cluster.letGo();
-        allStored(stream);
+        assertReadsBack(stream, body);
+        cluster.resumeHungNodes();
+        awaitAllShardsStored(stream);
     }
 
     @Test
-    void aNodeThatHangsCannotTakeAllTheMemory() throws IOException {
-        NodeInfo hung = cluster.someNodes(1).getFirst();
+    void hungNodeCannotExhaustMemory() throws IOException {
+        NodeInfo hung = cluster.randomNodes(1).getFirst();
         cluster.faults.put(hung.id(), Fault.HANGS);
         for (int i = 0; i < 20; i++) {
             write(body(CHUNK), CHUNK); // 20 chunks with parity are 28 MiB; the budget is 16 MiB
@@ -469,8 +469,8 @@ class DataPathTest {
     }
 
     @Test
-    void withoutAQuorumNothingIsWritten() throws IOException {
-        cluster.someNodes(4).forEach(node -> cluster.faults.put(node.id(), Fault.DOWN));
+    void writeFailsWithoutQuorum() throws IOException {
+        cluster.randomNodes(4).forEach(node -> cluster.faults.put(node.id(), Fault.DOWN));
         byte[] body = body(2 * CHUNK);
         assertThatThrownBy(() -> write(body, body.length))
                 .isInstanceOfSatisfying(
@@ -478,12 +478,12 @@ class DataPathTest {
                         e -> assertThat(e.kind()).isEqualTo(IngestException.Kind.TOO_FEW_NODES))
                 .hasMessage("11 of 14 shards must be stored, only 10 nodes accepted one");
         cluster.faults.remove(cluster.faults.keySet().iterator().next());
-        readsBack(write(body, body.length), body);
+        assertReadsBack(write(body, body.length), body);
     }
 
     @Test
     void aWriteToFullDisksNamesTheRemedyAndAbandonsItsStream() {
-        cluster.someNodes(4).forEach(node -> cluster.faults.put(node.id(), Fault.FULL));
+        cluster.randomNodes(4).forEach(node -> cluster.faults.put(node.id(), Fault.FULL));
         byte[] body = body(2 * CHUNK);
         assertThatThrownBy(() -> write(body, body.length))
                 .isInstanceOfSatisfying(
@@ -495,8 +495,8 @@ class DataPathTest {
     }
 
     @Test
-    void aQuorumKnownToBeOutOfReachFailsBeforeTheBodyIsRead() {
-        cluster.someNodes(4).forEach(node -> cluster.faults.put(node.id(), Fault.KNOWN_DOWN));
+    void unreachableQuorumFailsBeforeBodyIsRead() {
+        cluster.randomNodes(4).forEach(node -> cluster.faults.put(node.id(), Fault.KNOWN_DOWN));
         BodySource untouched =
                 into -> {
                     throw new AssertionError("the body was read");
@@ -511,57 +511,57 @@ class DataPathTest {
     }
 
     @Test
-    void failedPushesGoToTheAlternatesAndTheLogSaysSo() throws IOException {
+    void failedPushesAreRedirectedToAlternatesAndLogged() throws IOException {
         cluster.close();
         use(new SimulatedCluster(18, random), CONFIG);
-        List<NodeInfo> hit = cluster.nodes.subList(3, 7);
-        cluster.faults.put(hit.get(0).id(), Fault.DOWN);
-        cluster.faults.put(hit.get(1).id(), Fault.KNOWN_DOWN);
-        cluster.faults.put(hit.get(2).id(), Fault.DOWN);
-        cluster.faults.put(hit.get(3).id(), Fault.DOWN);
+        List<NodeInfo> faultyNodes = cluster.nodes.subList(3, 7);
+        cluster.faults.put(faultyNodes.get(0).id(), Fault.DOWN);
+        cluster.faults.put(faultyNodes.get(1).id(), Fault.KNOWN_DOWN);
+        cluster.faults.put(faultyNodes.get(2).id(), Fault.DOWN);
+        cluster.faults.put(faultyNodes.get(3).id(), Fault.DOWN);
         byte[] body = body(1000);
         StreamManifest stream = write(body, body.length);
-        allStored(stream);
+        awaitAllShardsStored(stream);
         assertThat(cluster.placements)
                 .filteredOn(ShardRedirected.class::isInstance)
                 .hasSize(4)
                 .extracting(e -> ((ShardRedirected) e).to().value())
                 .containsExactlyInAnyOrder("n14", "n15", "n16", "n17");
-        readsBack(stream, body);
+        assertReadsBack(stream, body);
     }
 
     @Test
-    void alternatesKeepToTheLimitOfADatacenter() throws IOException {
+    void alternatesRespectDatacenterLimit() throws IOException {
         cluster.close();
         use(new SimulatedCluster(22, random), CONFIG); // node n is in datacenter n % 4
         for (int down : new int[] {0, 1, 5, 16, 17}) {
             cluster.faults.put(cluster.nodes.get(down).id(), Fault.DOWN);
         }
         StreamManifest stream = write(body(1000), 1000);
-        allStored(stream);
+        awaitAllShardsStored(stream);
         Map<String, Integer> counts = new TreeMap<>();
         cluster.nodes.forEach(node ->
                 counts.merge(
-                        node.location().datacenter(), onNode(stream, node).size(), Integer::sum));
+                        node.location().datacenter(), shardsOnNode(stream, node).size(), Integer::sum));
         assertThat(counts.values()).allMatch(count -> count <= 4);
     }
 
     @Test
-    void aWriteDoesNotCountWithoutItsPlacementInTheLog() {
-        cluster.logAway = true;
+    void writeFailsIfPlacementIsNotAppended() {
+        cluster.logUnavailable = true;
         assertThatThrownBy(() -> write(body(1000), 1000))
                 .isInstanceOf(LogUnavailableException.class);
     }
 
     @Test
-    void bodiesThatAreNotAsLongAsSaidAreRefused() {
+    void rejectsBodiesThatDifferFromDeclaredLength() {
         for (int size : new int[] {0, 1, 70_000, CHUNK}) {
             assertThatThrownBy(() -> write(body(size), size + 1)).isInstanceOf(EOFException.class);
             assertThatThrownBy(() -> write(body(size + 1), size))
                     .isInstanceOf(ProtocolException.class);
         }
         int[] calls = {0};
-        BodySource breaksOff =
+        BodySource failingSource =
                 into -> {
                     if (calls[0]++ == 100) {
                         throw new IOException("the client is gone");
@@ -571,29 +571,29 @@ class DataPathTest {
                 };
         StreamId stream = new StreamId(UUID.randomUUID());
         assertThatThrownBy(
-                        () -> path.writer().write(stream, StorageClass.STANDARD, breaksOff, 1000))
+                        () -> path.writer().write(stream, StorageClass.STANDARD, failingSource, 1000))
                 .hasMessage("the client is gone");
     }
 
     @Test
-    void aSinkThatIsGoneEndsTheRead() throws IOException {
+    void failingSinkEndsRead() throws IOException {
         byte[] body = body(5 * CHUNK);
         StreamManifest stream = write(body, body.length);
-        BodySink gone =
+        BodySink failingSink =
                 bytes -> {
                     bytes.release();
                     throw new IOException("the client is gone");
                 };
-        assertThatThrownBy(() -> path.reader().read(List.of(stream), 0, body.length, gone))
+        assertThatThrownBy(() -> path.reader().read(List.of(stream), 0, body.length, failingSink))
                 .hasMessage("the client is gone");
     }
 
     @Test
-    void whenTheBudgetIsUsedUpFurtherStreamsAreTurnedAway() throws IOException {
+    void rejectsStreamsWhenMemoryBudgetIsExhausted() throws IOException {
         // All nodes hang, so each write holds its chunks until the nodes resume.
         cluster.nodes.forEach(node -> cluster.faults.put(node.id(), Fault.HANGS));
         List<Thread> writers = new ArrayList<>();
-        List<Throwable> refused = java.util.Collections.synchronizedList(new ArrayList<>());
+        List<Throwable> rejected = java.util.Collections.synchronizedList(new ArrayList<>());
         byte[] body = body(3 * CHUNK);
         for (int i = 0; i < 5; i++) {
             writers.add(
@@ -602,16 +602,16 @@ class DataPathTest {
                                 try {
                                     write(body, body.length);
                                 } catch (IngestException | IOException e) {
-                                    refused.add(e);
+                                    rejected.add(e);
                                 }
                             }));
         }
-        await().atMost(Duration.ofSeconds(10)).until(() -> !refused.isEmpty());
-        assertThat(refused.getFirst())
+        await().atMost(Duration.ofSeconds(10)).until(() -> !rejected.isEmpty());
+        assertThat(rejected.getFirst())
                 .isInstanceOfSatisfying(
                         IngestException.class,
                         e -> assertThat(e.kind()).isEqualTo(IngestException.Kind.OVERLOADED));
-        cluster.letGo();
+        cluster.resumeHungNodes();
         for (Thread writer : writers) {
             assertThat(joined(writer)).isTrue();
         }
@@ -626,10 +626,10 @@ class DataPathTest {
     }
 
     @Test
-    void aLostShardIsRebuiltOnceAndLeftAloneWhenSound() throws IOException {
+    void rebuildsLostShardAndSkipsIntactShard() throws IOException {
         byte[] body = body(CHUNK + 1);
         StreamManifest stream = write(body, body.length);
-        allStored(stream);
+        awaitAllShardsStored(stream);
         ShardRebuilder rebuilder = DataPath.rebuilder(CONFIG, cluster, cluster, cluster, "repair");
         for (int index : new int[] {0, 9, 13}) {
             ShardId shard = new ShardId(new ChunkId(stream.stream(), 0), index);
@@ -638,20 +638,20 @@ class DataPathTest {
             ChunkLocation location = cluster.locate(stream.stream(), 0, 1).getFirst();
             Map<Integer, NodeInfo> target = Map.of(index, node);
             assertThat(rebuilder.rebuild(location, target).get(index)).isInstanceOf(Rebuilt.class);
-            assertThat(rebuilder.rebuild(location, target).get(index)).isInstanceOf(Sound.class);
+            assertThat(rebuilder.rebuild(location, target).get(index)).isInstanceOf(Intact.class);
         }
         // With the parity shards lost too, the read depends on the rebuilt shards.
         for (int index : new int[] {10, 11, 12}) {
             cluster.lose(new ShardId(new ChunkId(stream.stream(), 0), index));
         }
-        readsBack(stream, body);
+        assertReadsBack(stream, body);
     }
 
     @Test
-    void aShardThatAnotherNodeHasIsCopiedAndRebuiltWhenItIsNotSound() throws IOException {
+    void copiesIntactShardAndReconstructsCorruptShard() throws IOException {
         byte[] body = body(CHUNK);
         StreamManifest stream = write(body, body.length);
-        allStored(stream);
+        awaitAllShardsStored(stream);
         ChunkId chunk = new ChunkId(stream.stream(), 0);
         ChunkLocation location = cluster.locate(stream.stream(), 0, 1).getFirst();
         NodeInfo target = cluster.nodes.get(0);
@@ -659,22 +659,22 @@ class DataPathTest {
         int requests = cluster.requests.get();
         assertThat(rebuilder.rebuild(location, Map.of(3, target)).get(3))
                 .isInstanceOf(Rebuilt.class);
-        int askedTargetSourceTwiceAndPushed = 4;
-        assertThat(cluster.requests.get() - requests).isEqualTo(askedTargetSourceTwiceAndPushed);
+        int requestsPerCopy = 4;
+        assertThat(cluster.requests.get() - requests).isEqualTo(requestsPerCopy);
         assertThat(cluster.holds(target.id(), new ShardId(chunk, 3))).isTrue();
 
         cluster.flipSilently(new ShardId(chunk, 5)); // the shard no longer matches its hash
         assertThat(rebuilder.rebuild(location, Map.of(5, target)).get(5))
                 .isInstanceOf(Rebuilt.class);
         assertThat(cluster.holds(target.id(), new ShardId(chunk, 5))).isTrue();
-        assertThat(rebuilder.rebuild(location, Map.of(5, target)).get(5)).isInstanceOf(Sound.class);
+        assertThat(rebuilder.rebuild(location, Map.of(5, target)).get(5)).isInstanceOf(Intact.class);
     }
 
     @Test
-    void aRebuildForANodeThatIsAwayEndsBeforeItReadsTheOthers() throws IOException {
+    void rebuildForUnavailableTargetReadsNoSources() throws IOException {
         byte[] body = body(1000);
         StreamManifest stream = write(body, body.length);
-        allStored(stream);
+        awaitAllShardsStored(stream);
         cluster.faults.put(cluster.nodes.get(3).id(), Fault.DOWN);
         int requests = cluster.requests.get();
         ShardRebuilder rebuilder = DataPath.rebuilder(CONFIG, cluster, cluster, cluster, "repair");
@@ -685,16 +685,16 @@ class DataPathTest {
     }
 
     @Test
-    void whatIsRebuiltOtherwiseThanItWasRecordedIsNotStored() throws IOException {
+    void rebuiltShardWithWrongHashIsNotStored() throws IOException {
         byte[] body = body(100_000);
         StreamManifest stream = write(body, body.length);
-        allStored(stream);
+        awaitAllShardsStored(stream);
         ChunkId chunk = new ChunkId(stream.stream(), 0);
         for (int index = 0; index < 3; index++) {
             cluster.lose(new ShardId(chunk, index)); // ten sources remain, and one of them is corrupt
         }
         cluster.flipSilently(new ShardId(chunk, 3));
-        cluster.checkedCorrupt.add(new ShardId(chunk, 5));
+        cluster.failingChecksum.add(new ShardId(chunk, 5));
         ChunkLocation location = cluster.locate(stream.stream(), 0, 1).getFirst();
         NodeId holder =
                 location.shards().stream()
@@ -705,14 +705,14 @@ class DataPathTest {
         ShardRebuilder rebuilder = DataPath.rebuilder(CONFIG, cluster, cluster, cluster, "repair");
         assertThat(rebuilder.rebuild(location, Map.of(5, cluster.node(holder).orElseThrow())))
                 .extractingByKey(5)
-                .isInstanceOf(Outcome.Doubtful.class);
+                .isInstanceOf(Outcome.HashMismatch.class);
     }
 
     @Test
-    void shardsLostTogetherAreRebuiltOfTheSameOthers() throws IOException {
+    void shardsLostTogetherShareSourceReads() throws IOException {
         byte[] body = body(CHUNK);
         StreamManifest stream = write(body, body.length);
-        allStored(stream);
+        awaitAllShardsStored(stream);
         ChunkId chunk = new ChunkId(stream.stream(), 0);
         Map<Integer, NodeInfo> targets = new TreeMap<>();
         for (int index : new int[] {1, 5, 11, 12}) {
@@ -727,10 +727,10 @@ class DataPathTest {
         assertThat(outcomes).containsOnlyKeys(1, 5, 11, 12);
         assertThat(outcomes.get(12)).isInstanceOf(Failed.class);
         assertThat(outcomes.values()).filteredOn(Rebuilt.class::isInstance).hasSize(3);
-        int asked = 4;
+        int targetStats = 4;
         int pushed = 3;
         assertThat(cluster.requests.get() - requests)
-                .isEqualTo(asked + location.scheme().dataShards() + pushed);
-        readsBack(stream, body);
+                .isEqualTo(targetStats + location.scheme().dataShards() + pushed);
+        assertReadsBack(stream, body);
     }
 }

@@ -43,7 +43,7 @@ class LocalClassTest {
             new IngestConfig(
                     new ChunkSizing.Fixed(1 << 20), 16 << 10, 16L << 20, 3, 2, 500, 200, 1_000);
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private final long seed = Long.getLong("seed", System.nanoTime());
     private final SimulatedCluster cluster = new SimulatedCluster(SHARDS + 1, new Random(seed));
     private final byte[] body = new byte[LENGTH];
@@ -58,7 +58,7 @@ class LocalClassTest {
                         CONFIG,
                         cluster,
                         cluster,
-                        FileKeyProvider.open(folder.resolve("kek")),
+                        FileKeyProvider.open(directory.resolve("kek")),
                         cluster,
                         "gateway");
     }
@@ -72,16 +72,16 @@ class LocalClassTest {
  * Writes the body and waits for all shards, not just the quorum, so that a test can lose any of them.
  */
     private StreamManifest write() throws IOException {
-        ByteBuffer left = ByteBuffer.wrap(body);
+        ByteBuffer remaining = ByteBuffer.wrap(body);
         StreamManifest stream =
                 path.writer()
                         .write(
                                 new StreamId(UUID.randomUUID()),
                                 StorageClass.LOCAL,
                                 into -> {
-                                    int count = Math.min(left.remaining(), into.remaining());
-                                    into.put(left.slice(left.position(), count));
-                                    left.position(left.position() + count);
+                                    int count = Math.min(remaining.remaining(), into.remaining());
+                                    into.put(remaining.slice(remaining.position(), count));
+                                    remaining.position(remaining.position() + count);
                                     return count == 0 ? -1 : count;
                                 },
                                 LENGTH);
@@ -122,9 +122,9 @@ class LocalClassTest {
             BitSet down = BitSet.valueOf(new long[] {lost});
             cluster.faults.clear();
             down.stream().forEach(i -> cluster.faults.put(node(i).id(), Fault.KNOWN_DOWN));
-            BitSet left = (BitSet) down.clone();
-            left.flip(0, SHARDS);
-            if (family.isDecodable(left)) {
+            BitSet remaining = (BitSet) down.clone();
+            remaining.flip(0, SHARDS);
+            if (family.isDecodable(remaining)) {
                 assertThat(read(stream)).as("%s", down).isEqualTo(body);
             } else {
                 unreadable++;
@@ -137,7 +137,7 @@ class LocalClassTest {
     }
 
     @Test
-    void fourteenMustBeStored() throws IOException {
+    void writeQuorumIsFourteen() throws IOException {
         cluster.nodes.removeLast();
         cluster.faults.put(node(3).id(), Fault.DOWN);
         cluster.faults.put(node(14).id(), Fault.DOWN);
@@ -151,7 +151,7 @@ class LocalClassTest {
     }
 
     @Test
-    void aSingleLossIsRebuiltOfItsGroup() throws IOException {
+    void singleLossIsRebuiltFromLocalGroup() throws IOException {
         StreamManifest stream = write();
         for (int lost : new int[] {0, 5, 9, 12, 13}) {
             assertThat(requestsToRebuild(stream, lost)).as("%d", lost).isEqualTo(6);
@@ -166,7 +166,7 @@ class LocalClassTest {
  * The first group loses four shards and is unrecoverable. The second loses one and can be repaired locally.
  */
     @Test
-    void whatCannotBeRebuiltDoesNotHoldUpWhatCan() throws IOException {
+    void unrecoverableShardsDoNotBlockRecoverableOnes() throws IOException {
         StreamManifest stream = write();
         ChunkLocation location = cluster.locate(stream.stream(), 0, 1).getFirst();
         Map<Integer, NodeInfo> targets = new TreeMap<>();

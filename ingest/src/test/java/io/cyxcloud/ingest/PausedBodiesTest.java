@@ -39,26 +39,26 @@ class PausedBodiesTest {
     private static final int MEMORY = 64 << 20;
     private static final int PAUSED = 30;
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private final SimulatedCluster cluster = new SimulatedCluster(14, new Random(1));
-    private final CountDownLatch goOn = new CountDownLatch(1);
+    private final CountDownLatch resume = new CountDownLatch(1);
     private DataPath path;
 
     /**
  * Blocks until resumed and calls its listener periodically in the meantime.
  */
     private static final class Pause {
-        private final CountDownLatch goOn;
-        private Runnable told = () -> {};
+        private final CountDownLatch resume;
+        private Runnable listener = () -> {};
 
-        Pause(CountDownLatch goOn) {
-            this.goOn = goOn;
+        Pause(CountDownLatch resume) {
+            this.resume = resume;
         }
 
         void await() throws InterruptedIOException {
             try {
-                while (!goOn.await(10, TimeUnit.MILLISECONDS)) {
-                    told.run();
+                while (!resume.await(10, TimeUnit.MILLISECONDS)) {
+                    listener.run();
                 }
             } catch (InterruptedException e) {
                 throw new InterruptedIOException();
@@ -70,36 +70,36 @@ class PausedBodiesTest {
  * A source that pauses after delivering a given number of bytes.
  */
     private static final class PausingBody implements BodySource {
-        private final ByteBuffer left;
+        private final ByteBuffer remaining;
         private final int pauseAt;
         private final Pause pause;
 
-        PausingBody(byte[] body, int pauseAt, CountDownLatch goOn) {
-            this.left = ByteBuffer.wrap(body);
+        PausingBody(byte[] body, int pauseAt, CountDownLatch resume) {
+            this.remaining = ByteBuffer.wrap(body);
             this.pauseAt = pauseAt;
-            this.pause = new Pause(goOn);
+            this.pause = new Pause(resume);
         }
 
         @Override
         public int read(ByteBuffer into) throws IOException {
-            if (!left.hasRemaining()) {
+            if (!remaining.hasRemaining()) {
                 return -1;
             }
-            int most = left.remaining();
-            if (left.position() < pauseAt) {
-                most = pauseAt - left.position();
+            int countMax = remaining.remaining();
+            if (remaining.position() < pauseAt) {
+                countMax = pauseAt - remaining.position();
             } else {
                 pause.await();
             }
-            int count = Math.min(most, into.remaining());
-            into.put(left.slice(left.position(), count));
-            left.position(left.position() + count);
+            int count = Math.min(countMax, into.remaining());
+            into.put(remaining.slice(remaining.position(), count));
+            remaining.position(remaining.position() + count);
             return count;
         }
 
         @Override
-        public void whenPaused(Runnable next) {
-            pause.told = next;
+        public void onStall(Runnable next) {
+            pause.listener = next;
         }
     }
 
@@ -111,14 +111,14 @@ class PausedBodiesTest {
                                 new ChunkSizing.Fixed(CHUNK), 0, MEMORY, 3, 2, 10_000, 20, 1_000),
                         cluster,
                         cluster,
-                        FileKeyProvider.open(folder.resolve("kek")),
+                        FileKeyProvider.open(directory.resolve("kek")),
                         cluster,
                         "gateway");
     }
 
     @AfterEach
-    void everythingIsGivenBack() {
-        goOn.countDown();
+    void assertAllMemoryReleased() {
+        resume.countDown();
         await().atMost(Duration.ofSeconds(10))
                 .untilAsserted(() -> {
                     assertThat(path.freeBytes()).isEqualTo(MEMORY);
@@ -135,10 +135,10 @@ class PausedBodiesTest {
         private final int pauseAt;
         private final Pause pause;
 
-        PausingSink(int size, int pauseAt, CountDownLatch goOn) {
+        PausingSink(int size, int pauseAt, CountDownLatch resume) {
             this.read = ByteBuffer.allocate(size);
             this.pauseAt = pauseAt;
-            this.pause = new Pause(goOn);
+            this.pause = new Pause(resume);
         }
 
         @Override
@@ -154,8 +154,8 @@ class PausedBodiesTest {
         }
 
         @Override
-        public void whenBehind(Runnable next) {
-            pause.told = next;
+        public void onBackpressure(Runnable next) {
+            pause.listener = next;
         }
     }
 
@@ -179,7 +179,7 @@ class PausedBodiesTest {
     }
 
     private List<CompletableFuture<StreamManifest>> writePausing(byte[] body, int pauseAt) {
-        return Stream.generate(() -> new PausingBody(body, pauseAt, goOn))
+        return Stream.generate(() -> new PausingBody(body, pauseAt, resume))
                 .limit(PAUSED)
                 .map(source ->
                         CompletableFuture.supplyAsync(
@@ -187,7 +187,7 @@ class PausedBodiesTest {
                 .toList();
     }
 
-    private void readsBack(StreamManifest stream, byte[] body) throws IOException {
+    private void assertReadsBack(StreamManifest stream, byte[] body) throws IOException {
         ByteBuffer read = ByteBuffer.allocate(body.length);
         path.reader()
                 .read(
@@ -201,31 +201,31 @@ class PausedBodiesTest {
         assertThat(read.array()).isEqualTo(body);
     }
 
-    private void othersAreWritten() throws IOException {
+    private void assertOtherWritesSucceed() throws IOException {
         byte[] other = body(3 * CHUNK + 5);
-        readsBack(write(new PausingBody(other, other.length, goOn)), other);
+        assertReadsBack(write(new PausingBody(other, other.length, resume)), other);
     }
 
     @Test
-    void theyKeepWhatTheyGaveAndGoOnLater() throws IOException {
+    void pausedUploadsKeepReceivedBytesAndResume() throws IOException {
         byte[] body = body(CHUNK + 300_000);
         List<CompletableFuture<StreamManifest>> paused = writePausing(body, 200_000);
-        othersAreWritten();
+        assertOtherWritesSucceed();
         await().atMost(Duration.ofSeconds(10)).until(() -> path.freeBytes() >= MEMORY / 4 * 3);
-        goOn.countDown();
+        resume.countDown();
         for (CompletableFuture<StreamManifest> one : paused) {
-            readsBack(one.join(), body);
+            assertReadsBack(one.join(), body);
         }
     }
 
     @Test
-    void whoTakesNothingHoldsNothingAndGoesOnLater() throws Exception {
+    void stalledDownloadsReleaseMemoryAndResume() throws Exception {
         byte[] body = body(3 * CHUNK + 77_777);
-        StreamManifest stream = write(new PausingBody(body, body.length, goOn));
+        StreamManifest stream = write(new PausingBody(body, body.length, resume));
         int offset = 100_000;
         int length = body.length - offset;
         List<PausingSink> sinks =
-                Stream.generate(() -> new PausingSink(length, 700_000, goOn))
+                Stream.generate(() -> new PausingSink(length, 700_000, resume))
                         .limit(PAUSED)
                         .toList();
         List<CompletableFuture<Void>> reads =
@@ -235,9 +235,9 @@ class PausedBodiesTest {
                                         () -> read(stream, offset, length, sink),
                                         task -> Thread.ofVirtual().start(task)))
                         .toList();
-        othersAreWritten();
+        assertOtherWritesSucceed();
         await().atMost(Duration.ofSeconds(10)).until(() -> path.freeBytes() >= MEMORY / 4 * 3);
-        goOn.countDown();
+        resume.countDown();
         reads.forEach(CompletableFuture::join);
         for (PausingSink sink : sinks) {
             assertThat(sink.read.array()).isEqualTo(Arrays.copyOfRange(body, offset, body.length));
@@ -253,18 +253,18 @@ class PausedBodiesTest {
     }
 
     @Test
-    void theyHaveHalfOfTheMemoryAtMost() throws IOException {
+    void pausedUploadsUseAtMostHalfOfMemory() throws IOException {
         byte[] body = body(CHUNK);
         List<CompletableFuture<StreamManifest>> paused = writePausing(body, CHUNK - 100_000);
         await().atMost(Duration.ofSeconds(20))
                 .until(() ->
                         paused.stream().filter(CompletableFuture::isCompletedExceptionally).count()
                                 >= PAUSED / 2);
-        othersAreWritten();
-        goOn.countDown();
+        assertOtherWritesSucceed();
+        resume.countDown();
         for (CompletableFuture<StreamManifest> one : paused) {
             try {
-                readsBack(one.join(), body);
+                assertReadsBack(one.join(), body);
             } catch (CompletionException e) {
                 assertThat(e.getCause())
                         .isInstanceOfSatisfying(

@@ -39,16 +39,16 @@ import java.util.stream.Stream;
  */
 final class RealNode implements ShardHandler, AutoCloseable {
     final NodeInfo info;
-    private final Path folder;
+    private final Path directory;
     private final ShardEngine engine;
     private final ShardServer server;
 
-    RealNode(String name, Path folder, TlsFiles tls, NetThreads threads) throws IOException {
+    RealNode(String name, Path directory, TlsFiles tls, NetThreads threads) throws IOException {
         int port;
         try (ServerSocket free = new ServerSocket(0)) {
             port = free.getLocalPort();
         }
-        this.folder = folder;
+        this.directory = directory;
         this.info =
                 new NodeInfo(
                         new NodeId(name),
@@ -56,7 +56,7 @@ final class RealNode implements ShardHandler, AutoCloseable {
                         new NodeEndpoint("127.0.0.1", port),
                         1L << 30,
                         NodeHealth.HEALTHY);
-        this.engine = ShardEngine.open(folder, EngineConfig.ofCapacity(1L << 30));
+        this.engine = ShardEngine.open(directory, EngineConfig.ofCapacity(1L << 30));
         this.server =
                 new ShardServer(
                         info.id(), info.endpoint(), this, ServerLimits.standard(), tls, threads);
@@ -90,21 +90,21 @@ final class RealNode implements ShardHandler, AutoCloseable {
 
     @Override
     public CompletableFuture<ShardPage> list(PeerIdentity from, ShardRange range, int countMax) {
-        return CompletableFuture.failedFuture(notOffered());
+        return CompletableFuture.failedFuture(unsupported());
     }
 
     @Override
     public CompletableFuture<ShardStat> verify(PeerIdentity from, ShardId id) {
-        return CompletableFuture.failedFuture(notOffered());
+        return CompletableFuture.failedFuture(unsupported());
     }
 
     @Override
     public CompletableFuture<NodeReport> health(int requestsInFlight) {
-        return CompletableFuture.failedFuture(notOffered());
+        return CompletableFuture.failedFuture(unsupported());
     }
 
-    private static ShardException notOffered() {
-        return new ShardException(ShardFailure.REFUSED, "the data path does not use this request");
+    private static ShardException unsupported() {
+        return new ShardException(ShardFailure.REJECTED, "the data path does not use this request");
     }
 
     /**
@@ -112,22 +112,22 @@ final class RealNode implements ShardHandler, AutoCloseable {
  */
     void flipOnDisk(ShardId id) throws IOException {
         ShardSlice slice = engine.read(id, 0, 64);
-        byte[] begin = new byte[64];
-        slice.blocks().getBytes(slice.blocks().readerIndex(), begin);
+        byte[] prefix = new byte[64];
+        slice.blocks().getBytes(slice.blocks().readerIndex(), prefix);
         slice.blocks().release();
         List<Path> files;
-        try (Stream<Path> all = Files.walk(folder)) {
+        try (Stream<Path> all = Files.walk(directory)) {
             files = all.filter(Files::isRegularFile).toList();
         }
         for (Path file : files) {
             try (FileChannel channel =
                     FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-                ByteBuffer some = ByteBuffer.allocate((int) Math.min(channel.size(), 16 << 20));
-                channel.read(some, 0);
-                for (int at = 0; at + 64 <= some.position(); at++) {
-                    if (some.get(at) == begin[0]
-                            && some.slice(at, 64).equals(ByteBuffer.wrap(begin))) {
-                        byte flipped = (byte) (begin[0] ^ 1);
+                ByteBuffer content = ByteBuffer.allocate((int) Math.min(channel.size(), 16 << 20));
+                channel.read(content, 0);
+                for (int at = 0; at + 64 <= content.position(); at++) {
+                    if (content.get(at) == prefix[0]
+                            && content.slice(at, 64).equals(ByteBuffer.wrap(prefix))) {
+                        byte flipped = (byte) (prefix[0] ^ 1);
                         channel.write(ByteBuffer.wrap(new byte[] {flipped}), at);
                         return;
                     }

@@ -60,7 +60,7 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
         /** Requests fail with DISK_FULL. */
         FULL,
         /**
- * Requests block until {@link #letGo} is called.
+ * Requests block until {@link #resumeHungNodes} is called.
  */
         HANGS
     }
@@ -69,7 +69,7 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
 
     final List<NodeInfo> nodes = new ArrayList<>();
     final Map<NodeId, Fault> faults = new ConcurrentHashMap<>();
-    final Set<ShardId> checkedCorrupt = ConcurrentHashMap.newKeySet();
+    final Set<ShardId> failingChecksum = ConcurrentHashMap.newKeySet();
     final List<ShardEvent> reports = Collections.synchronizedList(new ArrayList<>());
 
     /**
@@ -79,7 +79,7 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
 
     final List<PlacementEvent> placements = Collections.synchronizedList(new ArrayList<>());
     final AtomicInteger requests = new AtomicInteger();
-    volatile boolean logAway;
+    volatile boolean logUnavailable;
 
     private final Map<NodeId, Map<ShardId, Stored>> content = new ConcurrentHashMap<>();
     private final CompletableFuture<@Nullable Void> released = new CompletableFuture<>();
@@ -110,11 +110,11 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
     /**
  * Releases the requests that are blocked on hung nodes.
  */
-    void letGo() {
+    void resumeHungNodes() {
         released.complete(null);
     }
 
-    List<NodeInfo> someNodes(int count) {
+    List<NodeInfo> randomNodes(int count) {
         List<NodeInfo> shuffled = new ArrayList<>(nodes);
         Collections.shuffle(shuffled, random);
         return shuffled.subList(0, count);
@@ -145,9 +145,9 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
         return content.getOrDefault(node, Map.of()).containsKey(id);
     }
 
-    private <T> CompletableFuture<T> answer(NodeInfo node, Supplier<T> work) {
+    private <T> CompletableFuture<T> respond(NodeInfo node, Supplier<T> work) {
         requests.incrementAndGet();
-        CompletableFuture<T> answer = new CompletableFuture<>();
+        CompletableFuture<T> response = new CompletableFuture<>();
         Runnable run =
                 () -> {
                     try {
@@ -158,9 +158,9 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
                         if (fault == Fault.FULL) {
                             throw new ShardException(ShardFailure.DISK_FULL, "disk full");
                         }
-                        answer.complete(work.get());
+                        response.complete(work.get());
                     } catch (RuntimeException e) {
-                        answer.completeExceptionally(e);
+                        response.completeExceptionally(e);
                     }
                 };
         int delayMicros;
@@ -172,7 +172,7 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
         } else {
             var _ = threads.schedule(run, delayMicros, TimeUnit.MICROSECONDS);
         }
-        return answer;
+        return response;
     }
 
     private Stored stored(NodeInfo node, ShardId id) {
@@ -186,7 +186,7 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
     @Override
     public CompletableFuture<Void> put(NodeInfo node, ShardId id, ByteBuf payload, Bytes blake3) {
         CompletableFuture<Void> done =
-                answer(
+                respond(
                         node,
                         () -> {
                             byte[] bytes = new byte[payload.readableBytes()];
@@ -196,7 +196,7 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
                             }
                             content.computeIfAbsent(node.id(), n -> new ConcurrentHashMap<>())
                                     .put(id, new Stored(Bytes.copyOf(bytes), blake3));
-                            checkedCorrupt.remove(id);
+                            failingChecksum.remove(id);
                             return null;
                         });
         return done.whenComplete((v, e) -> payload.release());
@@ -204,11 +204,11 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
 
     @Override
     public CompletableFuture<ByteBuf> get(NodeInfo node, ShardId id, int offset, int lengthBytes) {
-        return answer(
+        return respond(
                 node,
                 () -> {
                     Bytes bytes = stored(node, id).bytes();
-                    if (checkedCorrupt.contains(id)) {
+                    if (failingChecksum.contains(id)) {
                         throw new ShardException(ShardFailure.CORRUPT, "block 0 checksum");
                     }
                     return Unpooled.copiedBuffer(bytes.toBuffer().slice(offset, lengthBytes));
@@ -217,7 +217,7 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
 
     @Override
     public CompletableFuture<ShardStat> stat(NodeInfo node, ShardId id) {
-        return answer(
+        return respond(
                 node,
                 () -> {
                     Stored stored = stored(node, id);
@@ -227,7 +227,7 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
 
     @Override
     public CompletableFuture<?> append(PlacementEvent event) {
-        if (logAway) {
+        if (logUnavailable) {
             return CompletableFuture.failedFuture(
                     new io.cyxcloud.events.log.LogUnavailableException(
                             "no log", new IllegalStateException()));
@@ -284,7 +284,7 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
                 shards.add(at(placed.chunk(), moved.shard().index(), moved.to()));
             }
         }
-        int leftCount = (int) shards.stream().filter(ShardLocation::acknowledged).count();
+        int availableCount = (int) shards.stream().filter(ShardLocation::acknowledged).count();
         return new ChunkLocation(
                 placed.chunk(),
                 placed.storageClass(),
@@ -292,7 +292,7 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
                 placed.lengthBytes(),
                 placed.shardSizeBytes(),
                 shards.stream().sorted(Comparator.comparingInt(ShardLocation::index)).toList(),
-                new ChunkHealth(List.of(), leftCount));
+                new ChunkHealth(List.of(), availableCount));
     }
 
     private ShardLocation at(ChunkId chunk, int index, NodeId node) {
@@ -313,7 +313,7 @@ final class SimulatedCluster implements ShardTransport, DataPathLog, ChunkDirect
 
     @Override
     public void close() {
-        letGo();
+        resumeHungNodes();
         threads.close();
     }
 }

@@ -29,12 +29,12 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 final class TestCertificates {
     private static final X500Principal NAME = new X500Principal("CN=test cluster");
 
-    private final Path folder;
+    private final Path directory;
     private final KeyPair authority = newKeys();
     private int serial = 1;
 
-    TestCertificates(Path folder) throws IOException {
-        this.folder = folder;
+    TestCertificates(Path directory) throws IOException {
+        this.directory = directory;
         write("ca.pem", "CERTIFICATE", certificate(authority, Optional.empty()));
     }
 
@@ -47,7 +47,7 @@ final class TestCertificates {
         return new TlsFiles(
                 write(name + ".pem", "CERTIFICATE", certificate(own, Optional.of(uri))),
                 write(name + ".key", "PRIVATE KEY", own.getPrivate().getEncoded()),
-                folder.resolve("ca.pem"));
+                directory.resolve("ca.pem"));
     }
 
     private byte[] certificate(KeyPair keys, Optional<String> uri) throws IOException {
@@ -87,7 +87,7 @@ final class TestCertificates {
     private Path write(String file, String label, byte[] der) throws IOException {
         String body = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
         return Files.writeString(
-                folder.resolve(file),
+                directory.resolve(file),
                 "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n");
     }
 }

@@ -22,15 +22,15 @@ class WatchedTransportTest {
             new ShardId(new ChunkId(new StreamId(new UUID(1, 1)), 0), 0);
 
     private final SimulatedCluster cluster = new SimulatedCluster(3, new Random(1));
-    private final List<NodeId> told = new CopyOnWriteArrayList<>();
+    private final List<NodeId> reported = new CopyOnWriteArrayList<>();
     private volatile boolean needed = true;
-    private volatile long toldNanos;
+    private volatile long reportedNanos;
     private final WatchedTransport transport =
             new WatchedTransport(
                     cluster,
                     node -> {
-                        told.add(node);
-                        toldNanos = System.nanoTime();
+                        reported.add(node);
+                        reportedNanos = System.nanoTime();
                         return needed;
                     },
                     Duration.ofMillis(20),
@@ -42,7 +42,7 @@ class WatchedTransportTest {
         cluster.close();
     }
 
-    private void ask(int node) {
+    private void sendRequest(int node) {
         var _ = transport.stat(cluster.nodes.get(node), SHARD);
     }
 
@@ -51,41 +51,41 @@ class WatchedTransportTest {
     }
 
     @Test
-    void aNodeThatDoesNotAnswerIsToldOfUntilItDoes() {
+    void reportsUnreachableNodeUntilItResponds() {
         cluster.faults.put(id(1), Fault.DOWN);
-        ask(0);
-        ask(1);
-        await().atMost(Duration.ofSeconds(5)).until(() -> told.size() > 3);
-        assertThat(told).containsOnly(id(1));
+        sendRequest(0);
+        sendRequest(1);
+        await().atMost(Duration.ofSeconds(5)).until(() -> reported.size() > 3);
+        assertThat(reported).containsOnly(id(1));
         cluster.faults.clear();
         await().atMost(Duration.ofSeconds(5)).until(this::isQuiet);
     }
 
     @Test
-    void oneThatTakesRequestsAndSaysNothingAsWell() {
+    void reportsHungNodeUntilItResponds() {
         cluster.faults.put(id(2), Fault.HANGS);
-        ask(0);
-        ask(2);
-        await().atMost(Duration.ofSeconds(5)).until(() -> told.size() > 3);
-        assertThat(told).containsOnly(id(2));
-        cluster.letGo();
+        sendRequest(0);
+        sendRequest(2);
+        await().atMost(Duration.ofSeconds(5)).until(() -> reported.size() > 3);
+        assertThat(reported).containsOnly(id(2));
+        cluster.resumeHungNodes();
         await().atMost(Duration.ofSeconds(5)).until(this::isQuiet);
     }
 
     @Test
-    void oneThatNobodyNeedsIsForgotten() {
+    void stopsWatchingNodeThatIsNotNeeded() {
         needed = false;
         cluster.faults.put(id(1), Fault.DOWN);
-        ask(1);
-        await().atMost(Duration.ofSeconds(5)).until(() -> told.size() == 1);
+        sendRequest(1);
+        await().atMost(Duration.ofSeconds(5)).until(() -> reported.size() == 1);
         await().atMost(Duration.ofSeconds(5)).until(this::isQuiet);
-        assertThat(told).hasSize(1);
+        assertThat(reported).hasSize(1);
     }
 
     /**
  * Returns whether no node was reported for fifteen periods.
  */
     private boolean isQuiet() {
-        return System.nanoTime() - toldNanos > Duration.ofMillis(300).toNanos();
+        return System.nanoTime() - reportedNanos > Duration.ofMillis(300).toNanos();
     }
 }

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ManualTest {
     @Test
-    void benchmarksHavePages(@TempDir Path folder) {
-        assertThat(CyxCloud.commandLine().execute("manual", folder.toString())).isZero();
-        assertThat(folder.resolve("cyxcloud-bench-s3.1")).content().contains("(70 % GET)");
+    void generatesManPagesForBenchmarks(@TempDir Path directory) {
+        assertThat(CyxCloud.commandLine().execute("manual", directory.toString())).isZero();
+        assertThat(directory.resolve("cyxcloud-bench-s3.1")).content().contains("(70 % GET)");
     }
 }

@@ -2,7 +2,7 @@ package io.cyxcloud.placement;
 
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.ConfirmTime;
-import io.cyxcloud.events.object.ObjectCommand.NoteTime;
+import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
@@ -19,7 +19,7 @@ import java.util.UUID;
 /**
  * Compares each object partition's clock with this process's clock, and appends the commands that resolve a clock jump without an operator.
  * 
- * <p>If the last broker timestamp is far from this process's time, it appends a {@code NoteTime}. A jump is then detected, or found to be over, within seconds even on an idle partition.
+ * <p>If the last broker timestamp is far from this process's time, it appends a {@code IdleTick}. A jump is then detected, or found to be over, within seconds even on an idle partition.
  * 
  * <p>This also applies to a new partition, whose time is 0. A partition accepts any first timestamp, so it must get one immediately rather than later, when a broker's clock may be wrong.
  * 
@@ -70,7 +70,7 @@ final class ClockMonitor {
         long skewMs = Math.abs(clock.brokerMs() - nowMs);
         long jumpMs = clock.row().offsetMs();
         if (skewMs > (jumpMs == 0 ? IDLE_MS_MAX : SKEW_MS_MAX)) {
-            return Optional.of(new NoteTime(new CommandId(UUID.randomUUID())));
+            return Optional.of(new IdleTick(new CommandId(UUID.randomUUID())));
         }
         return jumpMs > 0 && jumpMs <= automaticJumpMsMax
                 ? Optional.of(new ConfirmTime(new CommandId(UUID.randomUUID()), nowMs))

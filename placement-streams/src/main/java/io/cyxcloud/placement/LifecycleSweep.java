@@ -6,8 +6,8 @@ import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.client.CommandLog;
-import io.cyxcloud.placement.streams.LifecycleWalk;
-import io.cyxcloud.placement.streams.LifecycleWalk.Step;
+import io.cyxcloud.placement.streams.LifecycleScan;
+import io.cyxcloud.placement.streams.LifecycleScan.Step;
 import io.cyxcloud.placement.streams.NotServedException;
 import io.cyxcloud.placement.streams.ObjectView;
 import io.cyxcloud.placement.streams.ServedPartitions;
@@ -28,36 +28,36 @@ import org.slf4j.LoggerFactory;
  * Periodically scans the locally served object partitions for versions and uploads that lifecycle rules expire, and appends a command for each. The partition decides each command by its own rules and log time. A wrong local clock or a former owner therefore causes only commands without effect. Runs on its own thread, throttled to a fifth of the time.
  */
 final class LifecycleSweep implements AutoCloseable {
-    private static final int REST_PER_WORK = 4;
+    private static final int IDLE_TO_WORK_RATIO = 4;
 
     /**
  * The timeout for appending a step's commands, and again for applying them.
  */
-    private static final Duration STEP_MAX = Duration.ofSeconds(30);
+    private static final Duration STEP_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Logger LOG = LoggerFactory.getLogger(LifecycleSweep.class);
 
     private final ServedPartitions served;
     private final CommandLog log;
     private final LongSupplier nowMs;
-    private final Duration every;
+    private final Duration interval;
     private final CountDownLatch closed = new CountDownLatch(1);
 
     private LifecycleSweep(
-            ServedPartitions served, CommandLog log, LongSupplier nowMs, Duration every) {
+            ServedPartitions served, CommandLog log, LongSupplier nowMs, Duration interval) {
         this.served = served;
         this.log = log;
         this.nowMs = nowMs;
-        this.every = every;
+        this.interval = interval;
     }
 
     /**
  * Starts the sweep.
- * @param every the delay between the end of one pass over all partitions and the start of the next
+ * @param interval the delay between the end of one pass over all partitions and the start of the next
  */
     static LifecycleSweep start(
-            ServedPartitions served, CommandLog log, LongSupplier nowMs, Duration every) {
-        LifecycleSweep sweep = new LifecycleSweep(served, log, nowMs, every);
+            ServedPartitions served, CommandLog log, LongSupplier nowMs, Duration interval) {
+        LifecycleSweep sweep = new LifecycleSweep(served, log, nowMs, interval);
         Thread.ofPlatform().name("lifecycle").daemon().start(sweep::run);
         return sweep;
     }
@@ -78,7 +78,7 @@ final class LifecycleSweep implements AutoCloseable {
                         sweep(partition);
                     }
                 }
-            } while (!closed.await(every.toNanos(), TimeUnit.NANOSECONDS));
+            } while (!closed.await(interval.toNanos(), TimeUnit.NANOSECONDS));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // not expected; the thread exits
         }
@@ -87,15 +87,15 @@ final class LifecycleSweep implements AutoCloseable {
     private void sweep(int partition) throws InterruptedException {
         try {
             ObjectView view = served.object(partition);
-            LifecycleWalk walk = view.lifecycleWalk();
+            LifecycleScan scan = view.lifecycleScan();
             boolean ended = false;
             while (!ended) {
                 long beganNs = System.nanoTime();
-                Step step = walk.step(nowMs.getAsLong());
+                Step step = scan.step(nowMs.getAsLong());
                 expire(view, step.due());
-                ended = step.ended();
-                long restNs = (System.nanoTime() - beganNs) * REST_PER_WORK;
-                if (closed.await(restNs, TimeUnit.NANOSECONDS)) {
+                ended = step.finished();
+                long idleNs = (System.nanoTime() - beganNs) * IDLE_TO_WORK_RATIO;
+                if (closed.await(idleNs, TimeUnit.NANOSECONDS)) {
                     return;
                 }
             }
@@ -127,13 +127,13 @@ final class LifecycleSweep implements AutoCloseable {
         }
         long last = -1;
         for (CompletableFuture<LogPosition> append : appends) {
-            last = append.get(STEP_MAX.toNanos(), TimeUnit.NANOSECONDS).offset();
+            last = append.get(STEP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS).offset();
         }
         CompletableFuture<Void> applied = view.open().whenApplied(last);
         try {
-            applied.get(STEP_MAX.toNanos(), TimeUnit.NANOSECONDS);
+            applied.get(STEP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
         } finally {
-            view.open().forget(applied);
+            view.open().cancelWait(applied);
         }
     }
 }

@@ -5,7 +5,7 @@ import io.cyxcloud.events.query.MetadataTable;
 /**
  * The fold progress of a locally served partition.
  * @param appliedOffset the last applied offset; -1 before the first
- * @param behindCount the number of records in the log after that offset
+ * @param lagRecords the number of records in the log after that offset
  */
 public record PartitionProgress(
-        MetadataTable table, int partition, long appliedOffset, long behindCount) {}
+        MetadataTable table, int partition, long appliedOffset, long lagRecords) {}

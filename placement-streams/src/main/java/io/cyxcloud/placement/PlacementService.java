@@ -1,11 +1,11 @@
 package io.cyxcloud.placement;
 
 import io.cyxcloud.events.log.EventLog;
-import io.cyxcloud.events.log.FaultPauses;
+import io.cyxcloud.events.log.RestartBackoff;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.log.LogUnavailableException;
-import io.cyxcloud.events.object.ObjectCommand.NoteTime;
+import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
@@ -15,13 +15,13 @@ import io.cyxcloud.placement.client.Metadata;
 import io.cyxcloud.placement.client.MetadataRoute;
 import io.cyxcloud.placement.client.RoutedMetadata;
 import io.cyxcloud.placement.integrity.FoldClients;
-import io.cyxcloud.placement.query.KafkaLogEnds;
+import io.cyxcloud.placement.query.KafkaEndOffsets;
 import io.cyxcloud.placement.query.ObservedRoute;
 import io.cyxcloud.placement.query.QueryListener;
 import io.cyxcloud.placement.query.QueryServer;
 import io.cyxcloud.placement.query.QueryService;
 import io.cyxcloud.placement.streams.FoldLimits;
-import io.cyxcloud.placement.streams.KafkaLastTold;
+import io.cyxcloud.placement.streams.KafkaEmittedOffsets;
 import io.cyxcloud.placement.streams.PlacementTopology;
 import io.cyxcloud.placement.streams.ServedPartitions;
 import java.time.Duration;
@@ -49,17 +49,17 @@ public final class PlacementService implements AutoCloseable {
     /**
  * The timeout of calls made through {@link #metadata}.
  */
-    private static final Duration CALL_MAX = Duration.ofSeconds(10);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(PlacementService.class);
 
     private final EventLog log;
     private final FoldSupervisor folds;
-    private final FaultPauses pauses = new FaultPauses("a placement stream thread");
+    private final RestartBackoff backoff = new RestartBackoff("a placement stream thread");
     private final RestoreProgress restores = new RestoreProgress();
     private final StreamsOwners owners;
     private final ServedPartitions served = new ServedPartitions();
-    private final KafkaLogEnds ends;
+    private final KafkaEndOffsets endOffsets;
     private final MetadataRoute queries;
     private final QueryServer server;
     private final Metadata metadata;
@@ -77,16 +77,16 @@ public final class PlacementService implements AutoCloseable {
                         served.evidence(),
                         config.stateDir(),
                         () -> newStreams(config, kafka, limits));
-        ends = new KafkaLogEnds(kafka);
-        owners = new StreamsOwners(folds::group, served, config.endpoint(), ends::silence);
+        endOffsets = new KafkaEndOffsets(kafka);
+        owners = new StreamsOwners(folds::group, served, config.endpoint(), endOffsets::timeSinceLastResponse);
         queries =
                 new ObservedRoute(
                         new QueryService(
                                 served,
-                                ends,
+                                endOffsets,
                                 owners,
                                 partition ->
-                                        noteTime(log, partition).thenApply(LogPosition::offset)),
+                                        appendIdleTick(log, partition).thenApply(LogPosition::offset)),
                         listener);
         try {
             server = new QueryServer(config.endpoint(), config.tls(), queries);
@@ -103,7 +103,7 @@ public final class PlacementService implements AutoCloseable {
             folds.close();
             throw e;
         }
-        metadata = new RoutedMetadata(queries, CommandLog.of(log), CALL_MAX);
+        metadata = new RoutedMetadata(queries, CommandLog.of(log), CALL_TIMEOUT);
         lifecycles =
                 LifecycleSweep.start(
                         served,
@@ -161,12 +161,12 @@ public final class PlacementService implements AutoCloseable {
     /**
  * Returns the reason why this instance cannot serve queries normally, or empty if it can.
  */
-    public Optional<String> complaint() {
+    public Optional<String> problem() {
         Optional<String> problem = folds.problem();
         if (problem.isPresent()) {
             return problem;
         }
-        Duration silence = ends.silence();
+        Duration silence = endOffsets.timeSinceLastResponse();
         return silence.compareTo(StreamsOwners.SILENCE_MAX) < 0
                 ? Optional.empty()
                 : Optional.of("no response from any broker for " + silence.toSeconds() + " s");
@@ -176,12 +176,12 @@ public final class PlacementService implements AutoCloseable {
  * Returns the progress of each locally served partition. Omits partitions whose end offset cannot be fetched in time.
  */
     public List<PartitionProgress> progress(Duration within) {
-        List<CompletableFuture<PartitionProgress>> asked = new ArrayList<>();
+        List<CompletableFuture<PartitionProgress>> futures = new ArrayList<>();
         for (MetadataTable table : MetadataTable.values()) {
             served.applied(table)
                     .forEach((partition, applied) ->
-                            asked.add(
-                                    ends.end(StreamsOwners.input(table), partition)
+                            futures.add(
+                                    endOffsets.endOffset(StreamsOwners.input(table), partition)
                                             .thenApply(end ->
                                                     new PartitionProgress(
                                                             table,
@@ -190,12 +190,12 @@ public final class PlacementService implements AutoCloseable {
                                                             Math.max(0, end - 1 - applied)))));
         }
         CompletableFuture<Void> all =
-                CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new));
+                CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new));
         var _ =
                 all.completeOnTimeout(null, within.toMillis(), TimeUnit.MILLISECONDS)
                         .exceptionally(_ -> null)
                         .join();
-        return asked.stream()
+        return futures.stream()
                 .filter(one -> one.state() == Future.State.SUCCESS)
                 .map(CompletableFuture::resultNow)
                 .toList();
@@ -206,7 +206,7 @@ public final class PlacementService implements AutoCloseable {
         monitor.close();
         lifecycles.close();
         server.close();
-        pauses.close();
+        backoff.close();
         folds.close();
         metadata.close();
         queries.close();
@@ -220,8 +220,8 @@ public final class PlacementService implements AutoCloseable {
                         StreamsProperties.of(config, kafka),
                         clients);
         streams.setGlobalStateRestoreListener(restores);
-        streams.setUncaughtExceptionHandler(fault -> {
-            pauses.pause(fault);
+        streams.setUncaughtExceptionHandler(failure -> {
+            backoff.backoff(failure);
             return StreamThreadExceptionResponse.REPLACE_THREAD;
         });
         return streams;
@@ -233,24 +233,24 @@ public final class PlacementService implements AutoCloseable {
                 rules.garbage(),
                 log.partitionCount(Topics.OBJECT_COMMANDS),
                 log.partitionCount(Topics.PLACEMENTS),
-                partition -> sendTime(log, partition),
-                new KafkaLastTold(kafka));
+                partition -> sendIdleTick(log, partition),
+                new KafkaEmittedOffsets(kafka));
     }
 
-    private static void sendTime(EventLog log, int partition) {
+    private static void sendIdleTick(EventLog log, int partition) {
         var _ =
-                noteTime(log, partition)
+                appendIdleTick(log, partition)
                         .exceptionally(failure -> {
                             LOG.warn("failed to append an idle tick, so garbage collection is delayed: {}", failure.toString());
                             return null;
                         });
     }
 
-    private static CompletableFuture<LogPosition> noteTime(EventLog log, int partition) {
+    private static CompletableFuture<LogPosition> appendIdleTick(EventLog log, int partition) {
         return log.append(
                 Topics.OBJECT_COMMANDS,
                 partition,
                 RecordKeys.ofText("time"),
-                new NoteTime(new CommandId(UUID.randomUUID())));
+                new IdleTick(new CommandId(UUID.randomUUID())));
     }
 }

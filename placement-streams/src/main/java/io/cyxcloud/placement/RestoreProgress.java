@@ -21,12 +21,12 @@ final class RestoreProgress implements StateRestoreListener {
     @Override
     public void onBatchRestored(TopicPartition changelog, String store, long last, long count) {
         changelogs.computeIfPresent(
-                changelog, (_, was) -> new Range(was.start, Math.min(last + 1, was.end), was.end));
+                changelog, (_, previous) -> new Range(previous.start, Math.min(last + 1, previous.end), previous.end));
     }
 
     @Override
     public void onRestoreEnd(TopicPartition changelog, String store, long count) {
-        changelogs.computeIfPresent(changelog, (_, was) -> new Range(was.start, was.end, was.end));
+        changelogs.computeIfPresent(changelog, (_, previous) -> new Range(previous.start, previous.end, previous.end));
     }
 
     /**

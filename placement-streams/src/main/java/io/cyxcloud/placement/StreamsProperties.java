@@ -42,7 +42,7 @@ final class StreamsProperties {
     /**
  * The transaction timeout without standbys, when no other instance is waiting.
  */
-    private static final int TRANSACTION_ALONE_TIMEOUT_MS = 10_000;
+    private static final int STANDALONE_TRANSACTION_TIMEOUT_MS = 10_000;
 
     /**
  * Bounds how long a killed or paused instance's open transaction blocks its pending offsets and derived events. Losing a broker may also abort transactions at this timeout, in which case standbys take over.
@@ -57,7 +57,7 @@ final class StreamsProperties {
     /**
  * Lets idle clients discover a lost broker early, instead of one by one during a rebalance.
  */
-    private static final int BROKERS_KNOWN_MS = 2_000;
+    private static final int METADATA_MAX_AGE_MS = 2_000;
 
     /**
  * Inline objects are up to 16 KiB, so 500 records take up to 8 MiB per partition.
@@ -102,17 +102,17 @@ final class StreamsProperties {
         p.put(StreamsConfig.producerPrefix("max.request.size"), Topics.RECORD_BYTES_MAX);
         p.put(StreamsConfig.consumerPrefix(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG), "earliest");
         p.put(StreamsConfig.GROUP_PROTOCOL_CONFIG, "classic");
-        session(config.group().sessionTimeout(), p);
+        configureSession(config.group().sessionTimeout(), p);
         if (config.group().standbys() == 0) {
-            alone(config.name(), p);
+            configureStandalone(config.name(), p);
         } else {
-            group(config.group(), p);
+            configureStandbys(config.group(), p);
         }
-        stores(config, p);
-        return kafka.prompt().with(p);
+        configureStores(config, p);
+        return kafka.withShortTimeout().with(p);
     }
 
-    private static void session(Duration timeout, Map<String, Object> p) {
+    private static void configureSession(Duration timeout, Map<String, Object> p) {
         int sessionMs = Math.toIntExact(timeout.toMillis());
         p.put(
                 StreamsConfig.mainConsumerPrefix(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG),
@@ -122,15 +122,15 @@ final class StreamsProperties {
                 sessionMs / HEARTBEATS_PER_SESSION);
     }
 
-    private static void alone(String name, Map<String, Object> p) {
-        p.putAll(StreamsClients.patience(TRANSACTION_ALONE_TIMEOUT_MS));
+    private static void configureStandalone(String name, Map<String, Object> p) {
+        p.putAll(StreamsClients.stallTimeouts(STANDALONE_TRANSACTION_TIMEOUT_MS));
         p.put(StreamsConfig.mainConsumerPrefix(ConsumerConfig.GROUP_INSTANCE_ID_CONFIG), name);
     }
 
-    private static void group(GroupConfig group, Map<String, Object> p) {
-        p.putAll(StreamsClients.patience(TRANSACTION_TIMEOUT_MS));
+    private static void configureStandbys(GroupConfig group, Map<String, Object> p) {
+        p.putAll(StreamsClients.stallTimeouts(TRANSACTION_TIMEOUT_MS));
         p.put(StreamsConfig.REQUEST_TIMEOUT_MS_CONFIG, REQUEST_TIMEOUT_MS);
-        p.put(StreamsConfig.METADATA_MAX_AGE_CONFIG, BROKERS_KNOWN_MS);
+        p.put(StreamsConfig.METADATA_MAX_AGE_CONFIG, METADATA_MAX_AGE_MS);
         p.put(StreamsConfig.NUM_STANDBY_REPLICAS_CONFIG, group.standbys());
         p.put(StreamsConfig.ACCEPTABLE_RECOVERY_LAG_CONFIG, RECOVERY_LAG_MAX_RECORDS);
         p.put(StreamsConfig.MAX_WARMUP_REPLICAS_CONFIG, WARMUPS_MAX);
@@ -141,7 +141,7 @@ final class StreamsProperties {
         }
     }
 
-    private static void stores(PlacementConfig config, Map<String, Object> p) {
+    private static void configureStores(PlacementConfig config, Map<String, Object> p) {
         p.put(StreamsConfig.STATE_DIR_CONFIG, config.stateDir().toString());
         p.put(StreamsConfig.ROCKSDB_CONFIG_SETTER_CLASS_CONFIG, BoundedRocksDb.class);
         p.put(BoundedRocksDb.BUDGET_CONFIG, config.cacheBytes());

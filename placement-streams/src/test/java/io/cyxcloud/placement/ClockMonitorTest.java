@@ -3,7 +3,7 @@ package io.cyxcloud.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.object.ObjectCommand.ConfirmTime;
-import io.cyxcloud.events.object.ObjectCommand.NoteTime;
+import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.state.ClockRow;
 import io.cyxcloud.placement.core.object.Given;
 import io.cyxcloud.placement.core.time.PartitionClock;
@@ -20,14 +20,14 @@ class ClockMonitorTest {
     void leavesASteadyPartitionAloneAndStartsTheClockOfANewOne() {
         assertThat(monitor(7 * DAY).decide(STEADY, T0 + 300_000)).isEmpty();
         assertThat(monitor(7 * DAY).decide(new PartitionClock(0, ClockRow.STEADY), T0))
-                .containsInstanceOf(NoteTime.class);
+                .containsInstanceOf(IdleTick.class);
     }
 
     @Test
     void ticksWhileTheLastTimestampIsFarFromItsOwnClock() {
-        assertThat(monitor(7 * DAY).decide(STEADY, T0 + DAY)).containsInstanceOf(NoteTime.class);
+        assertThat(monitor(7 * DAY).decide(STEADY, T0 + DAY)).containsInstanceOf(IdleTick.class);
         assertThat(monitor(7 * DAY).decide(jumped(9 * HOUR), T0))
-                .containsInstanceOf(NoteTime.class);
+                .containsInstanceOf(IdleTick.class);
     }
 
     @Test
@@ -45,6 +45,6 @@ class ClockMonitorTest {
     }
 
     private static PartitionClock jumped(long byMs) {
-        return STEADY.apply(new NoteTime(Given.command(1)), T0 + byMs);
+        return STEADY.apply(new IdleTick(Given.command(1)), T0 + byMs);
     }
 }

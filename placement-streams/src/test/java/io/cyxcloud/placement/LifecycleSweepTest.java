@@ -30,7 +30,7 @@ class LifecycleSweepTest {
     private final SimulatedPlacement placement = new SimulatedPlacement(2);
 
     @Test
-    void whatIsDueGoesInEveryPartitionWithoutAnybodyAsking() {
+    void expiresDueObjectsInEveryPartitionInBackground() {
         try (RoutedMetadata metadata =
                 new RoutedMetadata(placement.queries(), placement, Duration.ofSeconds(10))) {
             var _ =

@@ -70,7 +70,7 @@ class StreamsOwnersTest {
     }
 
     @Test
-    void itClaimsWhatItServes() {
+    void claimsServedPartitions() {
         assertThat(owners(Duration.ZERO))
                 .containsExactly(
                         new OwnedPartition(0, "self", 1, true, -1),
@@ -79,7 +79,7 @@ class StreamsOwnersTest {
     }
 
     @Test
-    void afterALongSilenceOfTheBrokersItClaimsNothingForCertain() {
+    void claimsAreNotCurrentAfterBrokerSilence() {
         assertThat(owners(StreamsOwners.SILENCE_MAX))
                 .containsExactly(
                         new OwnedPartition(0, "self", 1, false, -1),

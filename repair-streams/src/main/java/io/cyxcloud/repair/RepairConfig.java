@@ -5,7 +5,7 @@ import io.cyxcloud.ingest.core.ChunkSizing;
 import io.cyxcloud.repair.core.RepairBudget;
 import io.cyxcloud.repair.core.RepairLimits;
 import io.cyxcloud.repair.core.balance.BalanceLimits;
-import io.cyxcloud.repair.core.pace.PaceLimits;
+import io.cyxcloud.repair.core.pace.ThrottleLimits;
 import java.nio.file.Path;
 
 /**
@@ -15,7 +15,7 @@ import java.nio.file.Path;
  * @param repairsInFlightMax chunks that this process rebuilds concurrently
  * @param limits grace period, lease and backoff of repairs
  * @param budget limits on the in-flight repairs that this process schedules
- * @param pace how far repair and rebalancing are throttled in favor of gateway reads
+ * @param throttle how far repair and rebalancing are throttled in favor of gateway reads
  * @param balance thresholds and rate limits of rebalancing
  * @param dataPath the agent's memory and hedging settings
  */
@@ -25,7 +25,7 @@ public record RepairConfig(
         int repairsInFlightMax,
         RepairLimits limits,
         RepairBudget budget,
-        PaceLimits pace,
+        ThrottleLimits throttle,
         BalanceLimits balance,
         IngestConfig dataPath) {
     /**
@@ -51,7 +51,7 @@ public record RepairConfig(
                 stateDir,
                 RepairLimits.DEFAULT,
                 RepairBudget.DEFAULT,
-                PaceLimits.DEFAULT,
+                ThrottleLimits.DEFAULT,
                 BalanceLimits.DEFAULT);
     }
 
@@ -59,8 +59,8 @@ public record RepairConfig(
             Path stateDir,
             RepairLimits limits,
             RepairBudget budget,
-            PaceLimits pace,
+            ThrottleLimits throttle,
             BalanceLimits balance) {
-        return new RepairConfig(stateDir, 1, 8, limits, budget, pace, balance, SMALL);
+        return new RepairConfig(stateDir, 1, 8, limits, budget, throttle, balance, SMALL);
     }
 }

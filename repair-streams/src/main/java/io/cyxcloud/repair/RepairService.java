@@ -2,7 +2,7 @@ package io.cyxcloud.repair;
 
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.log.EventLog;
-import io.cyxcloud.events.log.FaultPauses;
+import io.cyxcloud.events.log.RestartBackoff;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.StreamsClients;
 import io.cyxcloud.events.repair.RepairEvent;
@@ -17,7 +17,7 @@ import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.repair.agent.ObservedRebuilder;
 import io.cyxcloud.repair.agent.RepairAgent;
 import io.cyxcloud.repair.agent.RepairListener;
-import io.cyxcloud.repair.agent.RepairWork;
+import io.cyxcloud.repair.agent.RepairExecutor;
 import io.cyxcloud.repair.balance.HeldChunks;
 import io.cyxcloud.repair.balance.RebalanceLeader;
 import io.cyxcloud.repair.core.RepairLoad;
@@ -56,21 +56,21 @@ public final class RepairService implements AutoCloseable {
 
     private static final int RECORDS_BUFFERED_PER_PARTITION = 500;
 
-    private final PaceFeed pace;
+    private final ThrottleFeed throttle;
     private final KafkaStreams streams;
-    private final FaultPauses pauses;
+    private final RestartBackoff backoff;
     private final RepairAgent agent;
     private final RebalanceLeader rebalance;
 
     private RepairService(
-            PaceFeed pace,
+            ThrottleFeed throttle,
             KafkaStreams streams,
-            FaultPauses pauses,
+            RestartBackoff backoff,
             RepairAgent agent,
             RebalanceLeader rebalance) {
-        this.pace = pace;
+        this.throttle = throttle;
         this.streams = streams;
-        this.pauses = pauses;
+        this.backoff = backoff;
         this.agent = agent;
         this.rebalance = rebalance;
     }
@@ -90,19 +90,19 @@ public final class RepairService implements AutoCloseable {
             Supplier<ClusterMap> map,
             ShardTransport transport,
             RepairListener listener) {
-        PaceFeed pace = new PaceFeed(kafka, config.pace());
+        ThrottleFeed throttle = new ThrottleFeed(kafka, config.throttle());
         KafkaStreams streams =
                 new KafkaStreams(
                         RepairTopology.build(
                                 config.limits(),
-                                new RepairLoad(config.budget(), pace),
+                                new RepairLoad(config.budget(), throttle),
                                 map,
                                 () -> log.partitionCount(Topics.CHUNK_EVENTS)),
-                        kafka.prompt().with(streamsProperties(config)),
+                        kafka.withShortTimeout().with(streamsProperties(config)),
                         new StreamsClients());
-        FaultPauses pauses = new FaultPauses("repair stream thread");
+        RestartBackoff backoff = new RestartBackoff("repair stream thread");
         streams.setUncaughtExceptionHandler(fault -> {
-            pauses.pause(fault);
+            backoff.backoff(fault);
             return StreamThreadExceptionResponse.REPLACE_THREAD;
         });
         ShardRebuilder rebuilder =
@@ -114,16 +114,16 @@ public final class RepairService implements AutoCloseable {
                                 DataPathLog.of(log),
                                 REPORTER),
                         listener);
-        RepairWork work = new RepairWork(directory, rebuilder, outcomes(log), listener);
+        RepairExecutor work = new RepairExecutor(directory, rebuilder, outcomes(log), listener);
         streams.start();
         try {
             RepairAgent agent = new RepairAgent(kafka, work, config.repairsInFlightMax());
             RebalanceLeader rebalance =
-                    RebalanceLeader.start(config.balance(), kafka, log, chunks, map, pace);
-            return new RepairService(pace, streams, pauses, agent, rebalance);
+                    RebalanceLeader.start(config.balance(), kafka, log, chunks, map, throttle);
+            return new RepairService(throttle, streams, backoff, agent, rebalance);
         } catch (RuntimeException e) {
             streams.close(Duration.ZERO);
-            pace.close();
+            throttle.close();
             throw e;
         }
     }
@@ -143,14 +143,14 @@ public final class RepairService implements AutoCloseable {
         p.put(StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG, 0);
         p.put(StreamsConfig.ROCKSDB_CONFIG_SETTER_CLASS_CONFIG, SmallRocksDb.class);
         p.put(StreamsConfig.BUFFERED_RECORDS_PER_PARTITION_CONFIG, RECORDS_BUFFERED_PER_PARTITION);
-        p.putAll(StreamsClients.patience(TRANSACTION_TIMEOUT_MS));
+        p.putAll(StreamsClients.stallTimeouts(TRANSACTION_TIMEOUT_MS));
         p.put(StreamsConfig.producerPrefix("compression.type"), "lz4");
         p.put(StreamsConfig.consumerPrefix(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG), "earliest");
         return p;
     }
 
-    private static RepairWork.Outcomes outcomes(EventLog log) {
-        return new RepairWork.Outcomes() {
+    private static RepairExecutor.OutcomeLog outcomes(EventLog log) {
+        return new RepairExecutor.OutcomeLog() {
             @Override
             public CompletableFuture<?> append(RepairEvent event) {
                 byte[] key = RecordKeys.ofStream(event.shard().chunk().stream());
@@ -176,13 +176,13 @@ public final class RepairService implements AutoCloseable {
     public void close() {
         rebalance.close();
         agent.close();
-        pauses.close();
+        backoff.close();
         // Leave the group, so that other processes need not wait for the session timeout.
         if (!streams.close(
                 CloseOptions.timeout(CLOSE_MAX)
                         .withGroupMembershipOperation(GroupMembershipOperation.LEAVE_GROUP))) {
             LOG.warn("repair decider did not stop within {}", CLOSE_MAX);
         }
-        pace.close();
+        throttle.close();
     }
 }

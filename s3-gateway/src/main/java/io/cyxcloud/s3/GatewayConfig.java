@@ -154,8 +154,8 @@ public record GatewayConfig(
                 bucketsPerUserMax);
     }
 
-    private static void require(boolean holds, String name, Object value, String expected) {
-        if (!holds) {
+    private static void require(boolean condition, String name, Object value, String expected) {
+        if (!condition) {
             throw new IllegalArgumentException(name + " " + value + ": expected " + expected);
         }
     }

@@ -10,12 +10,12 @@ public interface RequestListener {
     /**
  * Called on the thread that is about to handle the request. That thread handles no other request.
  */
-    default void began(String requestId) {}
+    default void onStarted(String requestId) {}
 
     /**
  * Called on the same thread when the request ends. A request that was not admitted gets only this call.
  */
-    void ended(AccessRecord request);
+    void onCompleted(AccessRecord request);
 
     /**
  * Returns a listener that does nothing.

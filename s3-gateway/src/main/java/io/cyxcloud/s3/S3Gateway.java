@@ -5,10 +5,10 @@ import io.cyxcloud.ingest.StreamReader;
 import io.cyxcloud.ingest.StreamWriter;
 import io.cyxcloud.placement.client.Metadata;
 import io.cyxcloud.s3.core.Credentials;
-import io.cyxcloud.s3.core.KeyLimits;
+import io.cyxcloud.s3.core.AccessKeyLimiter;
 import io.cyxcloud.s3.handlers.Backend;
-import io.cyxcloud.s3.handlers.InventoryObjects;
-import io.cyxcloud.s3.handlers.LogObjects;
+import io.cyxcloud.s3.handlers.InventoryWriter;
+import io.cyxcloud.s3.handlers.AccessLogObjectWriter;
 import io.cyxcloud.s3.handlers.S3Dispatcher;
 import io.cyxcloud.s3.http.S3Server;
 import io.cyxcloud.s3.http.ServerLimits;
@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class S3Gateway implements AutoCloseable {
     private final S3Server server;
-    private final LogObjects logObjects;
-    private final InventoryObjects inventoryObjects;
+    private final AccessLogObjectWriter logObjects;
+    private final InventoryWriter inventoryObjects;
 
     private S3Gateway(S3Server server, Backend backend) {
         this.server = server;
-        this.logObjects = new LogObjects(backend);
-        this.inventoryObjects = new InventoryObjects(backend);
+        this.logObjects = new AccessLogObjectWriter(backend);
+        this.inventoryObjects = new InventoryWriter(backend);
     }
 
     /**
@@ -112,7 +112,7 @@ public final class S3Gateway implements AutoCloseable {
                                         directory,
                                         config.root().ownerId(),
                                         backend.nowMs()),
-                        new KeyLimits(config.requestsPerSecondMax(), config.requestsPerKeyMax()));
+                        new AccessKeyLimiter(config.requestsPerSecondMax(), config.requestsPerKeyMax()));
         ServerLimits limits =
                 new ServerLimits(
                         config.headerBytesMax(),
@@ -139,14 +139,14 @@ public final class S3Gateway implements AutoCloseable {
     /**
  * Returns the writer of server access log objects.
  */
-    public LogObjects logObjects() {
+    public AccessLogObjectWriter logObjects() {
         return logObjects;
     }
 
     /**
  * Returns the writer of bucket inventories.
  */
-    public InventoryObjects inventoryObjects() {
+    public InventoryWriter inventoryObjects() {
         return inventoryObjects;
     }
 

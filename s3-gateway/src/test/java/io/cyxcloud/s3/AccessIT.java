@@ -62,9 +62,9 @@ class AccessIT {
                     "bob-key", Credential.user("bob-key", "bob-secret", BOB, "bob", "B"));
     private static final String BUCKET = "of-alice";
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private final MemoryMetadata metadata = new MemoryMetadata();
-    private final HttpClient anybody = HttpClient.newHttpClient();
+    private final HttpClient anonymous = HttpClient.newHttpClient();
     private S3Gateway gateway;
     private S3Client root;
     private S3Client alice;
@@ -90,7 +90,7 @@ class AccessIT {
                         metadata,
                         streams,
                         streams,
-                        new InlineBodies(FileKeyProvider.open(folder.resolve("kek"))));
+                        new InlineBodies(FileKeyProvider.open(directory.resolve("kek"))));
         root = client("root");
         alice = client("alice");
         bob = client("bob");
@@ -105,7 +105,7 @@ class AccessIT {
         root.close();
         alice.close();
         bob.close();
-        anybody.close();
+        anonymous.close();
         gateway.close();
     }
 
@@ -142,10 +142,10 @@ class AccessIT {
             String effect, String principal, String action, String resources) {
         return "{'Effect':'%s','Principal':%s,'Action':[%s],'Resource':[%s]}"
                 .formatted(
-                        effect, principal, list("s3:", action), list("arn:aws:s3:::", resources));
+                        effect, principal, quotedList("s3:", action), quotedList("arn:aws:s3:::", resources));
     }
 
-    private static String list(String before, String words) {
+    private static String quotedList(String before, String words) {
         return "'" + before + String.join("','" + before, words.split(" ", -1)) + "'";
     }
 
@@ -161,7 +161,7 @@ class AccessIT {
  * The condition is evaluated when the upload is created, not again for each part.
  */
     @Test
-    void aPolicyMayDemandEncryptionByAClientsKeyAlsoOfUploadsInParts() {
+    void policyCanRequireSseCForMultipartUploads() {
         policy(
                 statement("Deny", "'*'", "PutObject", BUCKET + "/*")
                         .replace(
@@ -181,7 +181,7 @@ class AccessIT {
                                         .sseCustomerKey(key)
                                         .sseCustomerKeyMD5(md5))
                         .uploadId();
-        refused(400, "InvalidRequest", () -> part(upload, null, null, null));
+        rejected(400, "InvalidRequest", () -> part(upload, null, null, null));
         assertThat(part(upload, "AES256", key, md5).sseCustomerKeyMD5()).isEqualTo(md5);
     }
 
@@ -200,10 +200,10 @@ class AccessIT {
     }
 
     private static void denied(ThrowingCallable call) {
-        refused(403, "AccessDenied", call);
+        rejected(403, "AccessDenied", call);
     }
 
-    private static void refused(int status, String code, ThrowingCallable call) {
+    private static void rejected(int status, String code, ThrowingCallable call) {
         assertThatThrownBy(call)
                 .isInstanceOfSatisfying(
                         S3Exception.class,
@@ -226,7 +226,7 @@ class AccessIT {
             request.headers(headers);
         }
         try {
-            return anybody.send(request.build(), BodyHandlers.ofString());
+            return anonymous.send(request.build(), BodyHandlers.ofString());
         } catch (IOException e) {
             throw new IllegalStateException(e);
         } catch (InterruptedException e) {
@@ -240,7 +240,7 @@ class AccessIT {
     }
 
     @Test
-    void withoutAPolicyTheWorldGetsNowhere() {
+    void deniesAnonymousRequestsWithoutPolicy() {
         String object = "/" + BUCKET + "/public/k";
         for (String method : new String[] {"GET", "HEAD", "PUT", "DELETE"}) {
             assertThat(status(method, object)).as(method).isEqualTo(403);
@@ -260,7 +260,7 @@ class AccessIT {
     }
 
     @Test
-    void theWorldMayWhatAPolicySaysAndNoMore() {
+    void anonymousAccessIsLimitedToThePolicy() {
         policy(toAll("GetObject", BUCKET + "/public/*"));
         String object = "/" + BUCKET + "/public/k";
         assertThat(send("GET", object).body()).isEqualTo("hers");
@@ -285,14 +285,14 @@ class AccessIT {
         // A missing key is not revealed without list permission.
         assertThat(status("GET", "/" + BUCKET + "/public/none")).isEqualTo(403);
         denied(() -> bob.getObject(b -> b.bucket(BUCKET).key("public/none")));
-        refused(404, "NoSuchKey", () -> alice.getObject(b -> b.bucket(BUCKET).key("public/none")));
+        rejected(404, "NoSuchKey", () -> alice.getObject(b -> b.bucket(BUCKET).key("public/none")));
         policy(toAll("GetObject ListBucket", BUCKET + "/public/* " + BUCKET));
         assertThat(status("GET", "/" + BUCKET + "/public/none")).isEqualTo(404);
         assertThat(send("GET", "/" + BUCKET + "?list-type=2").body()).contains("public/k");
     }
 
     @Test
-    void theWorldMayWriteWhereItIsLet() {
+    void allowsAnonymousWritesWherePolicyPermits() {
         policy(toAll("PutObject", BUCKET + "/drop/*"));
         String object = "/" + BUCKET + "/drop/k";
         assertThat(status("PUT", object)).isEqualTo(200);
@@ -316,7 +316,7 @@ class AccessIT {
  * Write permission must not let a user read through a copy.
  */
     @Test
-    void aCopyNeedsBothItsEnds() {
+    void copyNeedsPermissionOnSourceAndDestination() {
         policy(toBob("PutObject", BUCKET + "/*"), toBob("GetObject", BUCKET + "/public/*"));
         denied(() -> copy("secret/k", "of-bob", "stolen"));
         denied(() -> copy("secret/k", BUCKET, "public/stolen"));
@@ -355,7 +355,7 @@ class AccessIT {
     }
 
     @Test
-    void anObjectsOwnTagsDecide() {
+    void evaluatesExistingObjectTags() {
         String onlyTagged = "'Condition':{'StringEquals':{'s3:ExistingObjectTag/a':'b'}}}";
         policy(
                 toAll("GetObject GetObjectTagging PutObjectTagging PutObject", BUCKET + "/*")
@@ -363,9 +363,9 @@ class AccessIT {
         String object = "/" + BUCKET + "/tagged";
         alice.putObject(b -> b.bucket(BUCKET).key("tagged").tagging("a=b"), RequestBody.empty());
         alice.putObject(b -> b.bucket(BUCKET).key("other").tagging("a=c"), RequestBody.empty());
-        for (String what : new String[] {"", "?tagging"}) {
-            assertThat(status("GET", object + what)).isEqualTo(200);
-            assertThat(status("GET", "/" + BUCKET + "/other" + what)).isEqualTo(403);
+        for (String subresource : new String[] {"", "?tagging"}) {
+            assertThat(status("GET", object + subresource)).isEqualTo(200);
+            assertThat(status("GET", "/" + BUCKET + "/other" + subresource)).isEqualTo(403);
         }
         assertThat(status("DELETE", object + "?tagging")).isEqualTo(403);
         assertThat(status("PUT", object)).isEqualTo(403);
@@ -378,7 +378,7 @@ class AccessIT {
  * A header that the operation ignores does not satisfy a condition.
  */
     @Test
-    void tagsThatAreNotSetLetNobodyIn() {
+    void ignoredTagHeaderSatisfiesNoCondition() {
         policy(
                 toAll("PutObject PutObjectTagging", BUCKET + "/*")
                         .replaceFirst(
@@ -417,7 +417,7 @@ class AccessIT {
     }
 
     @Test
-    void eachKeyOfADeletionIsAskedFor() {
+    void authorizesEachKeyOfDeleteObjects() {
         put("tmp/a");
         policy(toBob("DeleteObject", BUCKET + "/tmp/*"));
         DeleteObjectsResponse done =
@@ -450,14 +450,14 @@ class AccessIT {
     }
 
     @Test
-    void anUploadIsWrittenByThoseWhoMayWriteItsKey() {
+    void multipartUploadNeedsWritePermissionOnItsKey() {
         policy(toBob("PutObject", BUCKET + "/drop/*"));
         String hers = alice.createMultipartUpload(b -> b.bucket(BUCKET).key("secret/u")).uploadId();
         denied(() ->
                 bob.uploadPart(
                         b -> b.bucket(BUCKET).key("secret/u").uploadId(hers).partNumber(1),
                         RequestBody.fromString("his")));
-        refused(
+        rejected(
                 404,
                 "NoSuchUpload",
                 () ->
@@ -485,7 +485,7 @@ class AccessIT {
     }
 
     @Test
-    void aPolicyBindsItsOwnerButNeverLocksOut() {
+    void policyAppliesToOwnerButCannotLockThemOut() {
         policy(statement("Deny", "'*'", "*", BUCKET + " " + BUCKET + "/*"));
         denied(() -> alice.getObject(b -> b.bucket(BUCKET).key("public/k")));
         denied(() -> alice.listObjectsV2(b -> b.bucket(BUCKET)));
@@ -498,10 +498,10 @@ class AccessIT {
     }
 
     @Test
-    void policiesAreKeptAsTheyCameAndAreTheOwners() {
-        refused(404, "NoSuchBucketPolicy", () -> alice.getBucketPolicy(b -> b.bucket(BUCKET)));
+    void storesPolicyVerbatimAndOnlyOwnerManagesIt() {
+        rejected(404, "NoSuchBucketPolicy", () -> alice.getBucketPolicy(b -> b.bucket(BUCKET)));
         assertThat(isPublic()).isFalse();
-        refused(
+        rejected(
                 400,
                 "MalformedPolicy",
                 () -> alice.putBucketPolicy(b -> b.bucket(BUCKET).policy("{}")));
@@ -545,7 +545,7 @@ class AccessIT {
  * The change is made as if by another gateway, so this one is not notified.
  */
     @Test
-    void aChangeElsewhereIsNoticedWithinTwoSeconds() {
+    void seesRemotePolicyChangeWithinTwoSeconds() {
         policy(toAll("GetObject", BUCKET + "/*"));
         assertThat(status("GET", "/" + BUCKET + "/public/k")).isEqualTo(200);
         metadata.execute(
@@ -565,7 +565,7 @@ class AccessIT {
  * A policy belongs to the bucket id, not to the bucket name.
  */
     @Test
-    void aNewOwnersBucketHasNotTheOldPolicy() {
+    void recreatedBucketDoesNotInheritPolicy() {
         alice.createBucket(b -> b.bucket("moved"));
         alice.putBucketPolicy(
                 b -> b.bucket("moved").policy(document(toAll("ListBucket", "moved"))));

@@ -45,15 +45,15 @@ class AclIT {
                     "alice-key", Credential.user("alice-key", "alice-secret", ALICE, "alice", "A"),
                     "bob-key", Credential.user("bob-key", "bob-secret", BOB, "bob", "B"));
     private static final String BUCKET = "with-lists";
-    private static final String EVERYBODY_WRITES =
+    private static final String PUBLIC_WRITE_POLICY =
             """
             {"Statement": [{"Effect": "Allow", "Principal": "*", "Action": ["s3:PutObject", "s3:PutObjectAcl"],
               "Resource": "arn:aws:s3:::%s/*"}]}
             """
                     .formatted(BUCKET);
 
-    @TempDir private Path folder;
-    private final HttpClient anybody = HttpClient.newHttpClient();
+    @TempDir private Path directory;
+    private final HttpClient anonymous = HttpClient.newHttpClient();
     private S3Gateway gateway;
     private S3Client alice;
     private S3Client bob;
@@ -78,7 +78,7 @@ class AclIT {
                         new MemoryMetadata(),
                         streams,
                         streams,
-                        new InlineBodies(FileKeyProvider.open(folder.resolve("kek"))));
+                        new InlineBodies(FileKeyProvider.open(directory.resolve("kek"))));
         alice = client("alice");
         bob = client("bob");
         alice.createBucket(b -> b.bucket(BUCKET).objectOwnership(ObjectOwnership.OBJECT_WRITER));
@@ -88,7 +88,7 @@ class AclIT {
     void stop() {
         alice.close();
         bob.close();
-        anybody.close();
+        anonymous.close();
         gateway.close();
     }
 
@@ -113,10 +113,10 @@ class AclIT {
     }
 
     private static void denied(ThrowingCallable call) {
-        refused(403, "AccessDenied", call);
+        rejected(403, "AccessDenied", call);
     }
 
-    private static void refused(int status, String code, ThrowingCallable call) {
+    private static void rejected(int status, String code, ThrowingCallable call) {
         assertThatThrownBy(call)
                 .isInstanceOfSatisfying(
                         S3Exception.class,
@@ -138,11 +138,11 @@ class AclIT {
         if (headers.length > 0) {
             request.headers(headers);
         }
-        return anybody.send(request.build(), BodyHandlers.discarding()).statusCode();
+        return anonymous.send(request.build(), BodyHandlers.discarding()).statusCode();
     }
 
     @Test
-    void objectsAreReadByWhomTheirListsName() throws IOException, InterruptedException {
+    void objectAclControlsReads() throws IOException, InterruptedException {
         put(alice, "hers", "private");
         put(alice, "everybodys", "public-read");
         put(alice, "users", "authenticated-read");
@@ -166,7 +166,7 @@ class AclIT {
     }
 
     @Test
-    void aCopysSourceIsReadByItsListToo() {
+    void objectAclAppliesToCopySource() {
         alice.putBucketAcl(b -> b.bucket(BUCKET).grantWrite("id=" + BOB));
         put(alice, "hers", "private");
         denied(() -> copy("hers"));
@@ -185,7 +185,7 @@ class AclIT {
     }
 
     @Test
-    void whoWritesOwnsAndMayGiveAway() {
+    void writerOwnsObjectAndCanGrantItToBucketOwner() {
         alice.putBucketAcl(b -> b.bucket(BUCKET).acl("public-read-write"));
         put(bob, "his", "private");
         put(bob, "shared", "bucket-owner-read");
@@ -197,7 +197,7 @@ class AclIT {
                 .extracting(object -> object.owner().id())
                 .containsExactly(BOB, BOB);
 
-        own("BucketOwnerPreferred");
+        setOwnership("BucketOwnerPreferred");
         put(bob, "given", "bucket-owner-full-control");
         read(alice, "given");
         denied(() -> read(bob, "given"));
@@ -205,7 +205,7 @@ class AclIT {
     }
 
     @Test
-    void uploadsAreTheirSendersToAbort() {
+    void initiatorCanAbortOnlyOwnUploads() {
         alice.putBucketAcl(b -> b.bucket(BUCKET).acl("public-read-write"));
         String hers =
                 alice.createMultipartUpload(b -> b.bucket(BUCKET).key("u").acl("private"))
@@ -221,35 +221,35 @@ class AclIT {
     }
 
     @Test
-    void whereNoListCountsNoneIsTakenAndAllIsTheBucketOwners() {
+    void bucketOwnerEnforcedDisablesAcls() {
         alice.putBucketAcl(b -> b.bucket(BUCKET).acl("public-read-write"));
         put(bob, "his", "public-read");
-        refused(400, "InvalidBucketAclWithObjectOwnership", () -> own("BucketOwnerEnforced"));
+        rejected(400, "InvalidBucketAclWithObjectOwnership", () -> setOwnership("BucketOwnerEnforced"));
         alice.putBucketAcl(b -> b.bucket(BUCKET).acl("private"));
-        own("BucketOwnerEnforced");
+        setOwnership("BucketOwnerEnforced");
         read(alice, "his");
         denied(() -> read(bob, "his"));
-        refused(400, "AccessControlListNotSupported", () -> put(alice, "k", "public-read"));
+        rejected(400, "AccessControlListNotSupported", () -> put(alice, "k", "public-read"));
         put(alice, "k", "private");
-        alice.putBucketPolicy(b -> b.bucket(BUCKET).policy(EVERYBODY_WRITES));
-        refused(400, "AccessControlListNotSupported", () -> put(bob, "b", "private"));
+        alice.putBucketPolicy(b -> b.bucket(BUCKET).policy(PUBLIC_WRITE_POLICY));
+        rejected(400, "AccessControlListNotSupported", () -> put(bob, "b", "private"));
         put(bob, "b", "bucket-owner-full-control");
         read(alice, "b");
         alice.deleteBucketPolicy(b -> b.bucket(BUCKET));
-        refused(
+        rejected(
                 400,
                 "AccessControlListNotSupported",
                 () -> alice.putObjectAcl(b -> b.bucket(BUCKET).key("his").acl("private")));
         put(alice, "k", "bucket-owner-full-control");
         alice.deleteBucketOwnershipControls(b -> b.bucket(BUCKET));
-        refused(
+        rejected(
                 404,
                 "OwnershipControlsNotFoundError",
                 () -> alice.getBucketOwnershipControls(b -> b.bucket(BUCKET)));
         denied(() -> read(bob, "his"));
     }
 
-    private void own(String ownership) {
+    private void setOwnership(String ownership) {
         OwnershipControlsRule rule =
                 OwnershipControlsRule.builder().objectOwnership(ownership).build();
         alice.putBucketOwnershipControls(
@@ -257,7 +257,7 @@ class AclIT {
     }
 
     @Test
-    void publicListsAreBlockedAndIgnored() {
+    void publicAclsAreBlockedAndIgnored() {
         put(alice, "open", "public-read");
         read(bob, "open");
         alice.putPublicAccessBlock(b ->
@@ -273,7 +273,7 @@ class AclIT {
     }
 
     @Test
-    void bucketsAreCreatedWithTheListThatIsAskedForOrNotAtAll() {
+    void createsBucketWithRequestedAclOrNotAtAll() {
         bob.createBucket(b ->
                 b.bucket("open")
                         .acl("public-read")
@@ -281,12 +281,12 @@ class AclIT {
         assertThat(alice.listObjectsV2(b -> b.bucket("open")).contents()).isEmpty();
         assertThat(bob.getBucketPolicyStatus(b -> b.bucket("open")).policyStatus().isPublic())
                 .isTrue();
-        refused(409, "BucketAlreadyExists", () -> bob.createBucket(b -> b.bucket("open")));
-        refused(
+        rejected(409, "BucketAlreadyExists", () -> bob.createBucket(b -> b.bucket("open")));
+        rejected(
                 400,
                 "InvalidBucketAclWithObjectOwnership",
                 () -> bob.createBucket(b -> b.bucket("closed").acl("public-read")));
-        refused(404, "NoSuchBucket", () -> bob.listObjectsV2(b -> b.bucket("closed")));
+        rejected(404, "NoSuchBucket", () -> bob.listObjectsV2(b -> b.bucket("closed")));
         bob.createBucket(b -> b.bucket("closed"));
         bob.createBucket(b -> b.bucket("closed"));
     }

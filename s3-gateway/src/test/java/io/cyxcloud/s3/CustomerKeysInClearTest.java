@@ -14,7 +14,7 @@ import io.cyxcloud.s3.core.Headers;
 import io.cyxcloud.s3.core.Peer;
 import io.cyxcloud.s3.core.RequestHead;
 import io.cyxcloud.s3.core.S3Exception;
-import io.cyxcloud.s3.handlers.RequestNotes;
+import io.cyxcloud.s3.handlers.RequestContext;
 import io.cyxcloud.s3.handlers.S3Dispatcher;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -43,14 +43,14 @@ class CustomerKeysInClearTest {
                                     "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=",
                                     "x-amz-server-side-encryption-customer-key-md5",
                                     "tP/LI3N87DFaSk0aoqYgzg==")));
-    private static final String ANYBODY_WRITES =
+    private static final String PUBLIC_WRITE_POLICY =
             """
             {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Principal": "*",
              "Action": "s3:PutObject", "Resource": "arn:aws:s3:::open/*"}]}\
             """;
-    private static final Peer FAR = new Peer("10.0.0.1", false);
+    private static final Peer REMOTE_PLAINTEXT = new Peer("10.0.0.1", false);
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     private S3Dispatcher gateway(boolean inClear) throws IOException {
         MemoryMetadata metadata = new MemoryMetadata();
@@ -61,12 +61,12 @@ class CustomerKeysInClearTest {
                         command(),
                         "open",
                         BucketSetting.POLICY,
-                        Bytes.copyOf(ANYBODY_WRITES.getBytes(StandardCharsets.UTF_8)),
+                        Bytes.copyOf(PUBLIC_WRITE_POLICY.getBytes(StandardCharsets.UTF_8)),
                         0,
                         bucket));
         return new S3Dispatcher(
                 new Addressing(List.of("localhost"), List.of()),
-                MemoryBackend.of(metadata, folder.resolve("kek"), inClear));
+                MemoryBackend.of(metadata, directory.resolve("kek"), inClear));
     }
 
     private static CommandId command() {
@@ -74,21 +74,21 @@ class CustomerKeysInClearTest {
     }
 
     @Test
-    void areRefusedUnlessTheOperatorSaysOtherwise() throws IOException {
+    void rejectsCustomerKeysWithoutTlsUnlessConfigured() throws IOException {
         S3Dispatcher usual = gateway(false);
         assertThatThrownBy(() ->
-                        usual.answer(PUT, MemoryBackend.body(""), FAR, new RequestNotes("id")))
+                        usual.dispatch(PUT, MemoryBackend.body(""), REMOTE_PLAINTEXT, new RequestContext("id")))
                 .isInstanceOf(S3Exception.class)
                 .hasMessageContaining("must be made over a secure connection");
-        for (Peer near : List.of(new Peer("10.0.0.1", true), new Peer("127.0.0.1", false))) {
+        for (Peer secure : List.of(new Peer("10.0.0.1", true), new Peer("127.0.0.1", false))) {
             assertThat(
-                            usual.answer(PUT, MemoryBackend.body(""), near, new RequestNotes("id"))
+                            usual.dispatch(PUT, MemoryBackend.body(""), secure, new RequestContext("id"))
                                     .status())
                     .isEqualTo(200);
         }
         assertThat(
                         gateway(true)
-                                .answer(PUT, MemoryBackend.body(""), FAR, new RequestNotes("id"))
+                                .dispatch(PUT, MemoryBackend.body(""), REMOTE_PLAINTEXT, new RequestContext("id"))
                                 .status())
                 .isEqualTo(200);
     }

@@ -55,7 +55,7 @@ class DroppedInputIT {
     @BeforeEach
     void createPublicBucket() {
         s3.createBucket(b -> b.bucket(bucket).objectOwnership(ObjectOwnership.OBJECT_WRITER));
-        allowEverybody("");
+        allowPublicAccess("");
         put("k", OLD);
     }
 
@@ -270,7 +270,7 @@ class DroppedInputIT {
 
     @Test
     void policiesSeeHeadersInTheQuery() throws Exception {
-        allowEverybody(
+        allowPublicAccess(
                 """
                 , {"Effect": "Deny", "Principal": "*", "Action": "s3:PutObject", "Resource": "ARN",
                    "Condition": {"StringEquals": {"s3:x-amz-acl": "public-read"}}},
@@ -358,7 +358,7 @@ class DroppedInputIT {
         }
     }
 
-    private void allowEverybody(String moreStatements) {
+    private void allowPublicAccess(String moreStatements) {
         String policy =
                 """
                 {"Statement": [{"Effect": "Allow", "Principal": "*", "Action": "s3:*",

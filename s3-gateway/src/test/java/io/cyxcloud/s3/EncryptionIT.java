@@ -42,13 +42,13 @@ class EncryptionIT {
     private static final String OTHER_MD5 = "arxBvwY2V4SiOne6yppVPQ==";
     private static final String CONTEXT = "eyJhIjoiYiJ9";
 
-    @TempDir private static Path folder;
+    @TempDir private static Path directory;
     private static S3Gateway gateway;
     private static S3Client s3;
 
     @BeforeAll
     static void start() throws IOException {
-        Path kek = folder.resolve("kek");
+        Path kek = directory.resolve("kek");
         FileKeyProvider.open(kek);
         KeyFile.change(kek, null, keys -> keys.create("one", 0).create("off", 0));
         KeyFile.change(kek, null, keys -> keys.enable("off", false));
@@ -78,7 +78,7 @@ class EncryptionIT {
         gateway.close();
     }
 
-    private static void refused(int status, String code, ThrowingCallable call) {
+    private static void rejected(int status, String code, ThrowingCallable call) {
         assertThatThrownBy(call)
                 .isInstanceOfSatisfying(
                         S3Exception.class,
@@ -89,7 +89,7 @@ class EncryptionIT {
                 .hasMessageNotContaining(KEY);
     }
 
-    private static PutObjectResponse putByClientKey(String key) {
+    private static PutObjectResponse putWithCustomerKey(String key) {
         return s3.putObject(
                 b ->
                         b.bucket(BUCKET)
@@ -111,15 +111,15 @@ class EncryptionIT {
     }
 
     @Test
-    void aClientsKeyIsAskedForWithEachRequestAndNamedByItsHash() {
-        PutObjectResponse put = putByClientKey("c");
+    void customerKeyIsRequiredOnEachRequestAndEchoedAsMd5() {
+        PutObjectResponse put = putWithCustomerKey("c");
         assertThat(put.sseCustomerAlgorithm()).isEqualTo("AES256");
         assertThat(put.sseCustomerKeyMD5()).isEqualTo(KEY_MD5);
         assertThat(put.serverSideEncryption()).isNull();
         assertThat(get("c", KEY, KEY_MD5).sseCustomerKeyMD5()).isEqualTo(KEY_MD5);
-        refused(400, "InvalidRequest", () -> get("c", OTHER, OTHER_MD5));
-        refused(400, "InvalidRequest", () -> s3.getObject(b -> b.bucket(BUCKET).key("c")));
-        refused(
+        rejected(400, "InvalidRequest", () -> get("c", OTHER, OTHER_MD5));
+        rejected(400, "InvalidRequest", () -> s3.getObject(b -> b.bucket(BUCKET).key("c")));
+        rejected(
                 400,
                 "InvalidRequest",
                 () ->
@@ -127,7 +127,7 @@ class EncryptionIT {
                                 b.bucket(BUCKET)
                                         .key("c")
                                         .objectAttributes(ObjectAttributes.E_TAG)));
-        refused(
+        rejected(
                 400,
                 "InvalidRequest",
                 () ->
@@ -139,8 +139,8 @@ class EncryptionIT {
     }
 
     @Test
-    void aCopyHasTheEncryptionThatItAsksForAndNotItsSources() {
-        putByClientKey("from");
+    void copyUsesRequestedEncryptionNotTheSources() {
+        putWithCustomerKey("from");
         CopyObjectResponse copied =
                 s3.copyObject(b ->
                         b.sourceBucket(BUCKET)
@@ -155,11 +155,11 @@ class EncryptionIT {
         assertThat(copied.ssekmsKeyId()).isEqualTo("one");
         assertThat(s3.getObjectAsBytes(b -> b.bucket(BUCKET).key("from")).asUtf8String())
                 .isEqualTo("secret");
-        refused(400, "InvalidRequest", () -> get("from", KEY, KEY_MD5));
+        rejected(400, "InvalidRequest", () -> get("from", KEY, KEY_MD5));
     }
 
     @Test
-    void aNamedKeyIsToldAndMustBeThere() {
+    void kmsKeyIsReportedAndMustExist() {
         PutObjectResponse put =
                 s3.putObject(
                         b ->
@@ -176,12 +176,12 @@ class EncryptionIT {
         GetObjectResponse got = s3.getObject(b -> b.bucket(BUCKET).key("k")).response();
         assertThat(got.ssekmsKeyId()).isEqualTo("one");
         assertThat(got.bucketKeyEnabled()).isTrue();
-        refused(400, "KMS.NotFoundException", () -> putByNamedKey("none"));
-        refused(400, "KMS.NotFoundException", () -> putByNamedKey(null)); // the default key name is aws/s3
-        refused(400, "KMS.DisabledException", () -> putByNamedKey("off"));
+        rejected(400, "KMS.NotFoundException", () -> putWithKmsKey("none"));
+        rejected(400, "KMS.NotFoundException", () -> putWithKmsKey(null)); // the default key name is aws/s3
+        rejected(400, "KMS.DisabledException", () -> putWithKmsKey("off"));
     }
 
-    private static void putByNamedKey(@Nullable String name) {
+    private static void putWithKmsKey(@Nullable String name) {
         s3.putObject(
                 b ->
                         b.bucket(BUCKET)
@@ -192,7 +192,7 @@ class EncryptionIT {
     }
 
     @Test
-    void aBucketsDefaultHoldsForWhatSaysNothing() {
+    void bucketDefaultAppliesWithoutEncryptionHeaders() {
         s3.createBucket(b -> b.bucket("defaults"));
         s3.putObject(b -> b.bucket("defaults").key("before"), RequestBody.fromString("x"));
         ServerSideEncryptionRule rule =

@@ -49,7 +49,7 @@ class GatewayHttp2IT {
     private static final Duration VALID = Duration.ofMinutes(5);
     private static final String BUCKET = "http2";
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private final MemoryMetadata metadata = new MemoryMetadata();
     private final MemoryStreams streams = new MemoryStreams();
     private final byte[] body = new byte[3_000_000];
@@ -60,14 +60,14 @@ class GatewayHttp2IT {
     @BeforeEach
     void start() throws Exception {
         new Random(6).nextBytes(body);
-        PemPair pair = PemPair.make(folder, "EC");
+        PemPair pair = PemPair.make(directory, "EC");
         gateway =
                 S3Gateway.start(
-                        GatewayConfig.of("127.0.0.1", 0, ROOT).withTls(pair.write(folder)),
+                        GatewayConfig.of("127.0.0.1", 0, ROOT).withTls(pair.write(directory)),
                         metadata,
                         streams,
                         streams,
-                        new InlineBodies(FileKeyProvider.open(folder.resolve("kek"))));
+                        new InlineBodies(FileKeyProvider.open(directory.resolve("kek"))));
         metadata.execute(
                 new CreateBucket(
                         new CommandId(UUID.randomUUID()),
@@ -124,13 +124,13 @@ class GatewayHttp2IT {
     }
 
     private void expect(int status, HttpRequest request) throws IOException, InterruptedException {
-        HttpResponse<String> answer = client.send(request, BodyHandlers.ofString(US_ASCII));
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
-        assertThat(answer.version()).isEqualTo(HttpClient.Version.HTTP_2);
+        HttpResponse<String> response = client.send(request, BodyHandlers.ofString(US_ASCII));
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
+        assertThat(response.version()).isEqualTo(HttpClient.Version.HTTP_2);
     }
 
     @Test
-    void bodiesOfAllKindsPass() throws Exception {
+    void transfersEmptyLargeAndRangedBodies() throws Exception {
         expect(200, put(BUCKET, new byte[0]).build());
         expect(200, put(BUCKET, body).expectContinue(true).build());
         HttpRequest range = get().header("Range", "bytes=70000-2000000").build();
@@ -159,7 +159,7 @@ class GatewayHttp2IT {
  * The socket buffer fills and drains constantly, and no stream may stall.
  */
     @Test
-    void manyLargeReadsGetOnTogether() {
+    void concurrentLargeReadsAllComplete() {
         HttpRequest get = get().build();
         for (int round = 0; round < 3; round++) {
             List<CompletableFuture<HttpResponse<byte[]>>> reads =
@@ -174,7 +174,7 @@ class GatewayHttp2IT {
     }
 
     @Test
-    void whatBreaksOffLeavesTheOthers() throws Exception {
+    void abortedStreamDoesNotAffectOthers() throws Exception {
         HttpRequest get = get().build();
         try (InputStream slow = client.send(get, BodyHandlers.ofInputStream()).body()) {
             assertThat(slow.read()).isEqualTo(body[0] & 0xff);

@@ -48,14 +48,14 @@ class GatewayTlsIT {
     private static final Credential ROOT =
             Credential.root("tls-key", "tls-secret", "tls-id", "tls");
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private PemPair first;
     private S3Gateway gateway;
 
     @BeforeEach
     void start() throws Exception {
-        first = PemPair.make(folder, "EC");
-        gateway = gateway(first.write(folder));
+        first = PemPair.make(directory, "EC");
+        gateway = gateway(first.write(directory));
     }
 
     @AfterEach
@@ -70,7 +70,7 @@ class GatewayTlsIT {
                 new MemoryMetadata(),
                 streams,
                 streams,
-                new InlineBodies(FileKeyProvider.open(folder.resolve("kek"))));
+                new InlineBodies(FileKeyProvider.open(directory.resolve("kek"))));
     }
 
     static TrustManager[] trusting(X509Certificate... certificates)
@@ -128,7 +128,7 @@ class GatewayTlsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
-    void speaksBothVersions(String version) throws Exception {
+    void supportsTls12And13(String version) throws Exception {
         try (SSLSocket socket = connect(first.certificate())) {
             socket.setEnabledProtocols(new String[] {version});
             assertThat(statusOfGet(socket)).isEqualTo(403);
@@ -138,11 +138,11 @@ class GatewayTlsIT {
 
     @Test
     @Timeout(30)
-    void aNewCertificateIsTakenWhileConnectionsGoOn() throws Exception {
-        PemPair second = PemPair.make(folder, "RSA");
+    void reloadsCertificateWithoutDroppingConnections() throws Exception {
+        PemPair second = PemPair.make(directory, "RSA");
         try (SSLSocket before = connect(first.certificate())) {
             assertThat(statusOfGet(before)).isEqualTo(403);
-            second.write(folder);
+            second.write(directory);
             X509Certificate shown = first.certificate();
             while (shown.equals(first.certificate())) { // bounded by the test timeout
                 try (SSLSocket after = connect(first.certificate(), second.certificate())) {
@@ -172,7 +172,7 @@ class GatewayTlsIT {
                 "Transfer-Encoding: chunked",
                 "Expect: 100-continue\r\nTransfer-Encoding: chunked"
             })
-    void whoIsRefusedMaySendToTheEnd(String length) throws Exception {
+    void rejectedClientCanFinishSendingItsBody(String length) throws Exception {
         byte[] piece = new byte[1 << 20];
         boolean chunked = length.endsWith("chunked");
         try (SSLSocket socket = connect(first.certificate())) {
@@ -191,7 +191,7 @@ class GatewayTlsIT {
     }
 
     @Test
-    void plainHttpGetsNoAnswer() throws Exception {
+    void plainHttpGetsNoResponse() throws Exception {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), gateway.port())) {
             socket.getOutputStream().write("GET / HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(US_ASCII));
             assertThat(new String(socket.getInputStream().readAllBytes(), US_ASCII))
@@ -200,12 +200,12 @@ class GatewayTlsIT {
     }
 
     @Test
-    void doesNotStartWithAKeyOfAnother() throws Exception {
-        Path elsewhere = folder.resolve("kek.d");
+    void failsToStartWithMismatchedKey() throws Exception {
+        Path elsewhere = directory.resolve("kek.d");
         Files.createDirectory(elsewhere);
-        GatewayConfig.Tls good = PemPair.make(folder, "EC").write(elsewhere);
+        GatewayConfig.Tls good = PemPair.make(directory, "EC").write(elsewhere);
         GatewayConfig.Tls mixed =
-                new GatewayConfig.Tls(good.certificate(), folder.resolve("endpoint.key"));
+                new GatewayConfig.Tls(good.certificate(), directory.resolve("endpoint.key"));
         assertThatThrownBy(() -> gateway(mixed))
                 .isInstanceOf(UncheckedIOException.class)
                 .hasMessageContaining("endpoint.key is not the key of the first certificate");

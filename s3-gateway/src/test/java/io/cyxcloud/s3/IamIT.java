@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cyxcloud.ingest.InlineBodies;
 import io.cyxcloud.ingest.seal.FileKeyProvider;
-import io.cyxcloud.ingest.seal.SecretSealer;
+import io.cyxcloud.ingest.seal.SecretCipher;
 import io.cyxcloud.s3.core.AccessKeys;
 import io.cyxcloud.s3.core.Credential;
 import io.cyxcloud.s3.iam.WebIdentities;
@@ -73,18 +73,18 @@ class IamIT {
                     + "\"Resource\":\"arn:aws:iam::*:user/dev-*\"}}";
     private static final Tag TAG = Tag.builder().key("k").value("v").build();
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private S3Gateway gateway;
     private TokenIssuer issuer;
     private IamClient root;
 
     @BeforeEach
     void start() throws IOException {
-        FileKeyProvider master = FileKeyProvider.open(folder.resolve("kek"));
-        SecretSealer secrets = new SecretSealer(master);
+        FileKeyProvider master = FileKeyProvider.open(directory.resolve("kek"));
+        SecretCipher secrets = new SecretCipher(master);
         UserCredentials credentials = new UserCredentials(ROOT, secrets);
         AccessKeys keys = new AccessKeys();
-        credentials.know(keys);
+        credentials.setUsers(keys);
         MemoryStreams streams = new MemoryStreams();
         issuer = new TokenIssuer();
         WebIdentities identities = new WebIdentities(Map.of(issuer.url(), List.of("storage")));
@@ -140,7 +140,7 @@ class IamIT {
         return root.createAccessKey(b -> b.userName(name)).accessKey();
     }
 
-    private static void refused(String code, ThrowingCallable call) {
+    private static void rejected(String code, ThrowingCallable call) {
         assertThatThrownBy(call)
                 .isInstanceOfSatisfying(
                         IamException.class,
@@ -151,7 +151,7 @@ class IamIT {
     }
 
     @Test
-    void usersAndKeysLiveAndDie() {
+    void createsAndDeletesUsersAndKeys() {
         User alice = root.createUser(b -> b.userName("alice")).user();
         assertThat(alice.arn()).isEqualTo("arn:aws:iam::" + alice.userId() + ":user/alice");
         assertThat(root.getUser(b -> b.userName("alice")).user()).isEqualTo(alice);
@@ -189,7 +189,7 @@ class IamIT {
     }
 
     @Test
-    void listsHavePages() {
+    void paginatesLists() {
         for (int i = 0; i < 7; i++) {
             String name = "user-" + i;
             root.createUser(b -> b.userName(name));
@@ -203,7 +203,7 @@ class IamIT {
     }
 
     @Test
-    void policiesOfUsersAndGroupsOpenBuckets() {
+    void userAndGroupPoliciesGrantBucketAccess() {
         AccessKey alice = user("alice");
         AccessKey bob = user("bob");
         try (S3Client hers = s3(alice);
@@ -304,23 +304,23 @@ class IamIT {
     }
 
     @Test
-    void onlyWhomPoliciesAllowItManagesUsers() {
+    void managingUsersRequiresPermission() {
         AccessKey key = user("alice");
         try (IamClient alice = iam(key.accessKeyId(), key.secretAccessKey())) {
-            refused("AccessDenied", () -> alice.listUsers());
-            refused("AccessDenied", () -> alice.createUser(b -> b.userName("dev-1")));
+            rejected("AccessDenied", () -> alice.listUsers());
+            rejected("AccessDenied", () -> alice.createUser(b -> b.userName("dev-1")));
             root.putUserPolicy(b -> b.userName("alice").policyName("p").policyDocument(ADMIN));
             alice.createUser(b -> b.userName("dev-1"));
             alice.createAccessKey(b -> b.userName("dev-1"));
-            refused("AccessDenied", () -> alice.createAccessKey(b -> b.userName("alice")));
-            refused("AccessDenied", () -> alice.createUser(b -> b.userName("carol")));
-            refused("AccessDenied", () -> alice.getUser(b -> b.userName("nobody")));
+            rejected("AccessDenied", () -> alice.createAccessKey(b -> b.userName("alice")));
+            rejected("AccessDenied", () -> alice.createUser(b -> b.userName("carol")));
+            rejected("AccessDenied", () -> alice.getUser(b -> b.userName("nobody")));
         }
         try (IamClient wrong = iam(key.accessKeyId(), "wrong")) {
-            refused("SignatureDoesNotMatch", () -> wrong.listUsers());
+            rejected("SignatureDoesNotMatch", () -> wrong.listUsers());
         }
-        try (IamClient nobody = iam("NOBODY", "wrong")) {
-            refused("InvalidClientTokenId", () -> nobody.listUsers());
+        try (IamClient unknownUser = iam("NOBODY", "wrong")) {
+            rejected("InvalidClientTokenId", () -> unknownUser.listUsers());
         }
     }
 
@@ -346,14 +346,14 @@ class IamIT {
                 temporary.accessKeyId(), temporary.secretAccessKey(), temporary.sessionToken());
     }
 
-    private static AwsCredentials lasting(AccessKey key) {
+    private static AwsCredentials longTermCredentials(AccessKey key) {
         return AwsBasicCredentials.create(key.accessKeyId(), key.secretAccessKey());
     }
 
     @Test
-    void aSessionIsWorthWhatItsKeyIs() {
+    void sessionHasPermissionsAndStatusOfItsKey() {
         AccessKey key = user("alice");
-        try (StsClient sts = sts(lasting(key))) {
+        try (StsClient sts = sts(longTermCredentials(key))) {
             String arn = root.getUser(b -> b.userName("alice")).user().arn();
             assertThat(sts.getCallerIdentity().arn()).isEqualTo(arn);
             Credentials temporary = sts.getSessionToken().credentials();
@@ -379,7 +379,7 @@ class IamIT {
     }
 
     @Test
-    void aRoleIsAssumedByWhomItTrustsAndHasItsOwnPolicies() {
+    void trustedUserAssumesRoleWithItsPolicies() {
         AccessKey alice = user("alice");
         AccessKey bob = user("bob");
         String bobs = root.getUser(b -> b.userName("bob")).user().arn();
@@ -397,8 +397,8 @@ class IamIT {
                                         .assumeRolePolicyDocument()))
                 .isEqualTo(trust);
         try (S3Client hers = s3(alice);
-                StsClient ofAlice = sts(lasting(alice));
-                StsClient ofBob = sts(lasting(bob))) {
+                StsClient ofAlice = sts(longTermCredentials(alice));
+                StsClient ofBob = sts(longTermCredentials(bob))) {
             hers.createBucket(b -> b.bucket("of-alice"));
             hers.putObject(b -> b.bucket("of-alice").key("k"), RequestBody.fromString("hers"));
             assertThatThrownBy(() ->
@@ -431,28 +431,28 @@ class IamIT {
     }
 
     @Test
-    void whatIsNotHereIsRefused() throws Exception {
-        refused("InvalidAction", () -> root.listMFADevices());
-        refused("InvalidInput", () -> root.createUser(b -> b.userName("a").path("/x/")));
-        refused("InvalidInput", () -> root.createUser(b -> b.userName("a").tags(List.of(TAG))));
-        refused("ValidationError", () -> root.listUsers(b -> b.maxItems(5_000)));
-        try (HttpClient anybody = HttpClient.newHttpClient()) {
+    void rejectsUnsupportedRequests() throws Exception {
+        rejected("InvalidAction", () -> root.listMFADevices());
+        rejected("InvalidInput", () -> root.createUser(b -> b.userName("a").path("/x/")));
+        rejected("InvalidInput", () -> root.createUser(b -> b.userName("a").tags(List.of(TAG))));
+        rejected("ValidationError", () -> root.listUsers(b -> b.maxItems(5_000)));
+        try (HttpClient anonymous = HttpClient.newHttpClient()) {
             for (String form :
                     List.of("", "Action=ListUsers&Version=2010-05-08", "x".repeat(70_000))) {
-                HttpResponse<String> answer =
-                        anybody.send(
+                HttpResponse<String> response =
+                        anonymous.send(
                                 HttpRequest.newBuilder(endpoint())
                                         .POST(BodyPublishers.ofString(form))
                                         .build(),
                                 BodyHandlers.ofString());
-                assertThat(answer.statusCode()).isBetween(400, 403);
-                assertThat(answer.body()).contains("<ErrorResponse", "<RequestId>");
+                assertThat(response.statusCode()).isBetween(400, 403);
+                assertThat(response.body()).contains("<ErrorResponse", "<RequestId>");
             }
         }
     }
 
     @Test
-    void aTokenOfAnIssuerThatTheRoleTrustsNeedsNoAccessKey() {
+    void trustedWebIdentityTokenNeedsNoAccessKey() {
         String trust =
                 """
                 {"Statement":{"Effect":"Allow","Principal":{"Federated":"%s"},\

@@ -18,12 +18,12 @@ import io.cyxcloud.s3.core.Peer;
 import io.cyxcloud.s3.core.RequestHead;
 import io.cyxcloud.s3.core.S3Error;
 import io.cyxcloud.s3.core.S3Exception;
-import io.cyxcloud.s3.core.inventory.WantedInventories;
-import io.cyxcloud.s3.core.inventory.WantedInventories.Due;
+import io.cyxcloud.s3.core.inventory.InventorySchedule;
+import io.cyxcloud.s3.core.inventory.InventorySchedule.DueReport;
 import io.cyxcloud.s3.handlers.Backend;
-import io.cyxcloud.s3.handlers.InventoryObjects;
+import io.cyxcloud.s3.handlers.InventoryWriter;
 import io.cyxcloud.s3.handlers.Reply;
-import io.cyxcloud.s3.handlers.RequestNotes;
+import io.cyxcloud.s3.handlers.RequestContext;
 import io.cyxcloud.s3.handlers.S3Dispatcher;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -50,12 +50,12 @@ import org.junit.jupiter.api.io.TempDir;
 class InventoryTest {
     private static final BucketId SOURCE = new BucketId(new UUID(0, 1));
     private static final BucketId TARGET = new BucketId(new UUID(0, 2));
-    private static final String ANYBODY =
+    private static final String PUBLIC_POLICY =
             """
             {"Statement": [{"Effect": "Allow", "Principal": "*", "Action": "s3:*",
              "Resource": ["arn:aws:s3:::NAME", "arn:aws:s3:::NAME/*"]}]}\
             """;
-    private static final String WANTED =
+    private static final String CONFIGURATION =
             """
             <InventoryConfiguration><Destination><S3BucketDestination>
             <Bucket>arn:aws:s3:::%s</Bucket><Format>CSV</Format><Prefix>p</Prefix>
@@ -65,7 +65,7 @@ class InventoryTest {
             <Schedule><Frequency>Daily</Frequency></Schedule></InventoryConfiguration>\
             """;
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private final MemoryMetadata metadata = new MemoryMetadata();
     private Backend backend;
     private S3Dispatcher gateway;
@@ -77,12 +77,12 @@ class InventoryTest {
         for (Map.Entry<String, BucketId> bucket :
                 Map.of("stock", SOURCE, "lists", TARGET).entrySet()) {
             String name = bucket.getKey();
-            Bytes policy = bytes(ANYBODY.replace("NAME", name));
+            Bytes policy = bytes(PUBLIC_POLICY.replace("NAME", name));
             metadata.execute(
                     new ConfigureBucket(
                             command(), name, BucketSetting.POLICY, policy, 0, bucket.getValue()));
         }
-        backend = MemoryBackend.of(metadata, folder.resolve("kek"), false);
+        backend = MemoryBackend.of(metadata, directory.resolve("kek"), false);
         gateway = new S3Dispatcher(new Addressing(List.of("localhost"), List.of()), backend);
     }
 
@@ -95,11 +95,11 @@ class InventoryTest {
     }
 
     private Reply send(String method, String path, String body) throws IOException {
-        return gateway.answer(
+        return gateway.dispatch(
                 RequestHead.of(method, path, Headers.of(Map.of("host", "localhost"))),
                 MemoryBackend.body(body),
                 new Peer("10.0.0.1", false),
-                new RequestNotes("id"));
+                new RequestContext("id"));
     }
 
     private String text(String path) throws IOException {
@@ -117,7 +117,7 @@ class InventoryTest {
         return out.toByteArray();
     }
 
-    private void refuses(String method, String path, String body, S3Error error) {
+    private void assertRejected(String method, String path, String body, S3Error error) {
         assertThatExceptionOfType(S3Exception.class)
                 .isThrownBy(() -> send(method, path, body))
                 .satisfies(e -> assertThat(e.error()).isEqualTo(error));
@@ -125,20 +125,20 @@ class InventoryTest {
 
     @Test
     void configurationsArePutReadAndDeleted() throws IOException {
-        String wanted = WANTED.formatted("lists");
-        refuses("GET", "/stock?inventory&id=all", "", S3Error.NO_SUCH_CONFIGURATION);
-        refuses("PUT", "/stock?inventory&id=other", wanted, S3Error.INVALID_ARGUMENT);
-        refuses(
+        String wanted = CONFIGURATION.formatted("lists");
+        assertRejected("GET", "/stock?inventory&id=all", "", S3Error.NO_SUCH_CONFIGURATION);
+        assertRejected("PUT", "/stock?inventory&id=other", wanted, S3Error.INVALID_ARGUMENT);
+        assertRejected(
                 "PUT",
                 "/stock?inventory&id=all",
-                WANTED.formatted("nowhere"),
+                CONFIGURATION.formatted("nowhere"),
                 S3Error.INVALID_S3_DESTINATION_BUCKET);
         assertThat(send("PUT", "/stock?inventory&id=all", wanted).status()).isEqualTo(200);
         assertThat(text("/stock?inventory&id=all")).contains("<Id>all</Id>");
         assertThat(text("/stock?inventory"))
                 .contains("<Id>all</Id>", "<IsTruncated>false</IsTruncated>");
         assertThat(send("DELETE", "/stock?inventory&id=all", "").status()).isEqualTo(204);
-        refuses("DELETE", "/stock?inventory&id=all", "", S3Error.NO_SUCH_CONFIGURATION);
+        assertRejected("DELETE", "/stock?inventory&id=all", "", S3Error.NO_SUCH_CONFIGURATION);
         assertThat(text("/stock?inventory")).doesNotContain("<Id>");
     }
 
@@ -151,10 +151,10 @@ class InventoryTest {
         for (int i = 0; i < count; i++) {
             assertThat(send("PUT", "/stock/a%20b/" + i, "x".repeat(i % 7)).status()).isEqualTo(200);
         }
-        assertThat(send("PUT", "/stock?inventory&id=all", WANTED.formatted("lists")).status())
+        assertThat(send("PUT", "/stock?inventory&id=all", CONFIGURATION.formatted("lists")).status())
                 .isEqualTo(200);
-        Due due = due();
-        InventoryObjects inventories = new InventoryObjects(backend);
+        DueReport due = due();
+        InventoryWriter inventories = new InventoryWriter(backend);
         inventories.write(due);
         inventories.write(due); // a no-op, because the inventory exists
         List<String> keys =
@@ -174,11 +174,11 @@ class InventoryTest {
                         key -> assertThat(key).matches("p/stock/all/data/.*\\.csv\\.gz"));
         byte[] manifest = get(keys.get(1));
         assertThat(new String(get(keys.get(0)), StandardCharsets.UTF_8)).isEqualTo(md5(manifest));
-        JsonNode said = new ObjectMapper().readTree(manifest);
-        assertThat(said.path("fileSchema").asText())
+        JsonNode manifestJson = new ObjectMapper().readTree(manifest);
+        assertThat(manifestJson.path("fileSchema").asText())
                 .isEqualTo("Bucket, Key, Size, EncryptionStatus");
-        assertThat(said.path("destinationBucket").asText()).isEqualTo("arn:aws:s3:::lists");
-        JsonNode file = said.path("files").path(0);
+        assertThat(manifestJson.path("destinationBucket").asText()).isEqualTo("arn:aws:s3:::lists");
+        JsonNode file = manifestJson.path("files").path(0);
         byte[] data = get(file.path("key").asText());
         assertThat(file.path("size").asLong()).isEqualTo(data.length);
         assertThat(file.path("MD5checksum").asText()).isEqualTo(md5(data));
@@ -194,10 +194,10 @@ class InventoryTest {
     @Test
     void anAvroFileHasTheColumnsWithTheirTypes() throws Exception {
         assertThat(send("PUT", "/stock/a%20b", "12345").status()).isEqualTo(200);
-        String wanted = WANTED.formatted("lists").replace(">CSV<", ">Avro<");
+        String wanted = CONFIGURATION.formatted("lists").replace(">CSV<", ">Avro<");
         assertThat(send("PUT", "/stock?inventory&id=all", wanted).status()).isEqualTo(200);
         assertThat(text("/stock?inventory&id=all")).contains("<Format>Avro</Format>");
-        new InventoryObjects(backend).write(due());
+        new InventoryWriter(backend).write(due());
         String listing = text("/lists?list-type=2");
         int end = listing.indexOf(".avro") + 5;
         String key = listing.substring(listing.lastIndexOf("<Key>", end) + 5, end);
@@ -211,8 +211,8 @@ class InventoryTest {
         }
     }
 
-    private Due due() {
-        WantedInventories wanted = new WantedInventories();
+    private DueReport due() {
+        InventorySchedule wanted = new InventorySchedule();
         wanted.apply(
                 new BucketConfigured(
                         command(),

@@ -71,8 +71,8 @@ final class MemoryBackend {
  * Returns a request body with the given text.
  */
     static RequestBody body(String text) {
-        ByteBuffer left = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
-        int length = left.remaining();
+        ByteBuffer unread = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+        int length = unread.remaining();
         return new RequestBody() {
             @Override
             public long lengthBytes() {
@@ -81,14 +81,14 @@ final class MemoryBackend {
 
             @Override
             public int read(ByteBuffer into) {
-                if (!left.hasRemaining()) {
+                if (!unread.hasRemaining()) {
                     return -1;
                 }
-                int before = left.remaining();
-                while (left.hasRemaining() && into.hasRemaining()) {
-                    into.put(left.get());
+                int before = unread.remaining();
+                while (unread.hasRemaining() && into.hasRemaining()) {
+                    into.put(unread.get());
                 }
-                return before - left.remaining();
+                return before - unread.remaining();
             }
         };
     }

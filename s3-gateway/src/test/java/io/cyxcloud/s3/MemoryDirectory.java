@@ -14,11 +14,11 @@ import io.cyxcloud.events.identity.IdentityCommand.SetUserQuota;
 import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.identity.IdentityEvent.EntityChanged;
 import io.cyxcloud.events.identity.IdentityEvent.EntityDeleted;
-import io.cyxcloud.events.identity.SealedSecret;
+import io.cyxcloud.events.identity.EncryptedSecret;
 import io.cyxcloud.events.query.IdentityReply;
 import io.cyxcloud.events.state.EntityRow;
 import io.cyxcloud.events.state.UserRow;
-import io.cyxcloud.ingest.seal.SecretSealer;
+import io.cyxcloud.ingest.seal.SecretCipher;
 import io.cyxcloud.placement.core.Decision;
 import io.cyxcloud.placement.core.identity.EntityDecider;
 import io.cyxcloud.placement.core.identity.EntityState;
@@ -44,13 +44,13 @@ final class MemoryDirectory implements IamDirectory {
     private final Map<String, UserRow> users = new TreeMap<>();
     private final Map<Entity, EntityRow> entities =
             new TreeMap<>(Comparator.comparing(Entity::kind).thenComparing(Entity::name));
-    private final AccessKeys told;
-    private final SecretSealer secrets;
+    private final AccessKeys accessKeys;
+    private final SecretCipher secrets;
     private final WebIdentities webIdentities;
 
-    MemoryDirectory(AccessKeys told, SecretSealer secrets, WebIdentities webIdentities) {
+    MemoryDirectory(AccessKeys accessKeys, SecretCipher secrets, WebIdentities webIdentities) {
         this.webIdentities = webIdentities;
-        this.told = told;
+        this.accessKeys = accessKeys;
         this.secrets = secrets;
     }
 
@@ -63,21 +63,21 @@ final class MemoryDirectory implements IamDirectory {
     public synchronized IdentityReply execute(IdentityCommand command) {
         Decision<IdentityEvent, IdentityReply> decision =
                 switch (command) {
-                    case IdentityCommand.OfUser about ->
+                    case IdentityCommand.ForUser about ->
                             IdentityDecider.decide(state(about), about);
-                    case IdentityCommand.OfEntity about ->
+                    case IdentityCommand.ForEntity about ->
                             EntityDecider.decide(state(about), about);
                 };
         for (IdentityEvent event : decision.events()) {
             fold(event);
-            told.apply(event);
+            accessKeys.apply(event);
         }
         return decision.reply();
     }
 
     private void fold(IdentityEvent event) {
         switch (event) {
-            case IdentityEvent.OfUser about -> {
+            case IdentityEvent.ForUser about -> {
                 String name = IdentityFold.user(about);
                 IdentityFold.apply(users.get(name), about)
                         .ifPresentOrElse(row -> users.put(name, row), () -> users.remove(name));
@@ -87,21 +87,21 @@ final class MemoryDirectory implements IamDirectory {
         }
     }
 
-    private IdentityState state(IdentityCommand.OfUser command) {
+    private IdentityState state(IdentityCommand.ForUser command) {
         UserRow user =
                 switch (command) {
                     case CreateUser create -> users.get(create.name());
                     case DeleteUser delete -> users.get(delete.name());
                     case SetUserQuota set -> users.get(set.name());
                     case CreateAccessKey create -> users.get(create.user());
-                    case SetAccessKeyStatus set -> holder(set.accessKey());
-                    case DeleteAccessKey delete -> holder(delete.accessKey());
+                    case SetAccessKeyStatus set -> keyOwner(set.accessKey());
+                    case DeleteAccessKey delete -> keyOwner(delete.accessKey());
                 };
         boolean hasPolicies = user != null && entities.containsKey(Entity.user(user.name()));
         return new IdentityState(null, user, false, users.size(), hasPolicies);
     }
 
-    private EntityState state(IdentityCommand.OfEntity command) {
+    private EntityState state(IdentityCommand.ForEntity command) {
         Entity entity = command.entity();
         UserRow user = entity.kind() == EntityKind.USER ? users.get(entity.name()) : null;
         EntityRow row =
@@ -128,7 +128,7 @@ final class MemoryDirectory implements IamDirectory {
                                 : row.attached().contains(entity.name()));
     }
 
-    private @Nullable UserRow holder(String accessKey) {
+    private @Nullable UserRow keyOwner(String accessKey) {
         return users.values().stream()
                 .filter(user ->
                         user.keys().stream().anyMatch(key -> key.accessKey().equals(accessKey)))
@@ -152,8 +152,8 @@ final class MemoryDirectory implements IamDirectory {
     }
 
     @Override
-    public SealedSecret seal(AccessKeyPair pair) {
-        return secrets.seal(pair.accessKey(), pair.secret());
+    public EncryptedSecret encrypt(AccessKeyPair pair) {
+        return secrets.encrypt(pair.accessKey(), pair.secret());
     }
 
     @Override

@@ -18,7 +18,7 @@ import io.cyxcloud.events.query.ListQuery;
 import io.cyxcloud.events.query.ListedObject;
 import io.cyxcloud.events.query.ListedUpload;
 import io.cyxcloud.events.query.ListedVersion;
-import io.cyxcloud.events.query.MetadataAnswer.BucketsAnswer;
+import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.ObjectPage;
 import io.cyxcloud.events.query.ObjectReply;
@@ -111,7 +111,7 @@ final class MemoryMetadata implements Metadata {
 
     /** Its buckets go by their ids anyway. */
     @Override
-    public Metadata only(BucketRow bucket) {
+    public Metadata pinnedTo(BucketRow bucket) {
         return this;
     }
 
@@ -127,7 +127,7 @@ final class MemoryMetadata implements Metadata {
     }
 
     @Override
-    public synchronized BucketsAnswer buckets(FindBuckets query) {
+    public synchronized BucketsResponse buckets(FindBuckets query) {
         List<BucketRow> owned =
                 buckets.values().stream()
                         .filter(row -> query.owner() == null || row.owner().equals(query.owner()))
@@ -138,7 +138,7 @@ final class MemoryMetadata implements Metadata {
                         .filter(row -> row.name().compareTo(query.after()) > 0)
                         .toList();
         int count = Math.min(rest.size(), query.countMax());
-        return new BucketsAnswer(rest.subList(0, count), count < rest.size(), owned.size());
+        return new BucketsResponse(rest.subList(0, count), count < rest.size(), owned.size());
     }
 
     @Override
@@ -226,14 +226,14 @@ final class MemoryMetadata implements Metadata {
             }
             case ObjectCommand.EraseObject _,
                     ObjectCommand.TagObject _,
-                    ObjectCommand.RetainObject _,
-                    ObjectCommand.HoldObject _,
+                    ObjectCommand.SetObjectRetention _,
+                    ObjectCommand.SetObjectLegalHold _,
                     ObjectCommand.ExpireVersion _,
                     ObjectCommand.ExpireUpload _ ->
                     throw new UnsupportedOperationException();
             case ObjectCommand.SetObjectAcl c -> {
                 ObjectRow row = bucket.objects.get(c.key());
-                if (row == null || !row.id().equals(c.only())) {
+                if (row == null || !row.id().equals(c.expectedVersion())) {
                     yield new ObjectReply.ObjectRejected(
                             row == null ? Rejection.NO_SUCH_KEY : Rejection.PRECONDITION_FAILED,
                             "");
@@ -335,7 +335,7 @@ final class MemoryMetadata implements Metadata {
                         template.legalHold(),
                         template.acl(),
                         template.encryption(),
-                        rule == null ? Bytes.EMPTY : PartsChecksum.each(rule, chosen));
+                        rule == null ? Bytes.EMPTY : PartsChecksum.concatenate(rule, chosen));
         bucket.objects.put(c.key(), new ObjectRow(version, c.commandId(), c.upload()));
         bucket.uploads.remove(c.upload());
         return written(version);

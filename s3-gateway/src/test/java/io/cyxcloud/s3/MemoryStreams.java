@@ -68,10 +68,10 @@ final class MemoryStreams implements StreamWriter, StreamReader {
         requireWritable(storageClass);
         List<byte[]> chunks = new ArrayList<>();
         boolean known = lengthBytes != UNKNOWN_LENGTH;
-        long left = known ? lengthBytes : Long.MAX_VALUE;
+        long remaining = known ? lengthBytes : Long.MAX_VALUE;
         boolean ended = false;
-        while (left > 0 && !ended) {
-            ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(left, CHUNK_BYTES));
+        while (remaining > 0 && !ended) {
+            ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(remaining, CHUNK_BYTES));
             while (chunk.hasRemaining() && !ended) {
                 ended = body.read(chunk) < 0;
             }
@@ -81,7 +81,7 @@ final class MemoryStreams implements StreamWriter, StreamReader {
             if (chunk.position() > 0) {
                 chunks.add(Arrays.copyOf(chunk.array(), chunk.position()));
             }
-            left -= chunk.position();
+            remaining -= chunk.position();
         }
         streams.put(stream, chunks);
         return new StreamManifest(
@@ -99,7 +99,7 @@ final class MemoryStreams implements StreamWriter, StreamReader {
             throw new IngestException(IngestException.Kind.UNREADABLE, "only 9 of 10 shards are readable");
         }
         long skip = offset;
-        long left = length;
+        long remaining = length;
         int sent = 0;
         for (StreamManifest manifest : manifests) {
             for (byte[] chunk : streams.getOrDefault(manifest.stream(), List.of())) {
@@ -107,7 +107,7 @@ final class MemoryStreams implements StreamWriter, StreamReader {
                     skip -= chunk.length;
                     continue;
                 }
-                int count = (int) Math.min(left, chunk.length - skip);
+                int count = (int) Math.min(remaining, chunk.length - skip);
                 if (count == 0) {
                     return;
                 }
@@ -116,7 +116,7 @@ final class MemoryStreams implements StreamWriter, StreamReader {
                 }
                 sink.write(Unpooled.copiedBuffer(chunk, (int) skip, count));
                 skip = 0;
-                left -= count;
+                remaining -= count;
             }
         }
     }

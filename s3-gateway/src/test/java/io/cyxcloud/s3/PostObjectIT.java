@@ -49,7 +49,7 @@ class PostObjectIT {
     private static final String BOUNDARY = "----a-boundary-7f3";
     private static final long HOUR_MS = 3_600_000;
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private final HttpClient http = HttpClient.newHttpClient();
     private S3Gateway gateway;
     private S3Client s3;
@@ -64,7 +64,7 @@ class PostObjectIT {
                         new MemoryMetadata(),
                         streams,
                         streams,
-                        new InlineBodies(FileKeyProvider.open(folder.resolve("kek"))));
+                        new InlineBodies(FileKeyProvider.open(directory.resolve("kek"))));
         s3 =
                 S3Client.builder()
                         .endpointOverride(URI.create("http://127.0.0.1:" + gateway.port()))
@@ -184,17 +184,17 @@ class PostObjectIT {
         return s3.getObjectAsBytes(b -> b.bucket(BUCKET).key(key));
     }
 
-    private static void refused(HttpResponse<String> answer, int status, String code) {
-        assertThat(answer.body()).contains("<Code>" + code + "</Code>");
-        assertThat(answer.statusCode()).isEqualTo(status);
+    private static void rejected(HttpResponse<String> response, int status, String code) {
+        assertThat(response.body()).contains("<Code>" + code + "</Code>");
+        assertThat(response.statusCode()).isEqualTo(status);
     }
 
-    private void nothingStored() {
+    private void assertNothingStored() {
         assertThat(s3.listObjectsV2(b -> b.bucket(BUCKET)).contents()).isEmpty();
     }
 
     @Test
-    void storesWhatTheSignerAllows() throws Exception {
+    void storesUploadAllowedByPolicy() throws Exception {
         Map<String, String> fields = new LinkedHashMap<>();
         fields.put("Key", "user/${filename}");
         fields.put("Content-Type", "text/plain");
@@ -204,7 +204,7 @@ class PostObjectIT {
                 "<Tagging><TagSet><Tag><Key>a</Key><Value>b c</Value></Tag></TagSet></Tagging>");
         fields.put("success_action_status", "201");
         fields.put("x-ignore-this", "whatever");
-        HttpResponse<String> answer =
+        HttpResponse<String> response =
                 post(
                         signed(
                                 fields,
@@ -214,10 +214,10 @@ class PostObjectIT {
                                 {"success_action_status": "201"}, ["content-length-range", 3, 5]\
                                 """),
                         "text".getBytes(UTF_8));
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(201);
-        assertThat(answer.body())
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(201);
+        assertThat(response.body())
                 .contains("<PostResponse>", "<Bucket>forms</Bucket>", "<Key>user/día.txt</Key>");
-        assertThat(answer.headers().firstValue("ETag"))
+        assertThat(response.headers().firstValue("ETag"))
                 .contains("\"" + Hashes.hex(Hashes.md5().digest("text".getBytes(UTF_8))) + "\"");
         assertThat(stored("user/día.txt").asUtf8String()).isEqualTo("text");
         assertThat(stored("user/día.txt").response().contentType()).isEqualTo("text/plain");
@@ -230,22 +230,22 @@ class PostObjectIT {
  * The file's length is known only at its end, and it contains a near match of the boundary.
  */
     @Test
-    void storesAFileThatGoesToNodes() throws Exception {
+    void storesFileAboveInlineLimit() throws Exception {
         byte[] file = new byte[3_000_001];
         long seed = System.nanoTime();
         System.out.println("PostObjectIT seed " + seed);
         new Random(seed).nextBytes(file);
         byte[] decoy = ("\r\n--" + BOUNDARY.substring(1)).getBytes(UTF_8);
         System.arraycopy(decoy, 0, file, 70_000, decoy.length);
-        HttpResponse<String> answer =
+        HttpResponse<String> response =
                 post(signed(Map.of("key", "large"), "[\"eq\", \"$key\", \"large\"]"), file);
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(204);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(204);
         assertThat(stored("large").asByteArray()).isEqualTo(file);
         assertThat(stored("large").response().contentLength()).isEqualTo(file.length);
     }
 
     @Test
-    void signaturesOfVersion2AreTakenInForms() throws Exception {
+    void acceptsSigV2InForms() throws Exception {
         String policy =
                 policy(System.currentTimeMillis() + HOUR_MS, "[\"starts-with\", \"$key\", \"\"]");
         Map<String, String> fields = new LinkedHashMap<>();
@@ -257,24 +257,24 @@ class PostObjectIT {
         assertThat(post(fields, new byte[0]).statusCode()).isEqualTo(204);
         assertThat(stored("v2").asByteArray()).isEmpty();
         fields.put("signature", "AAAA");
-        refused(post(fields, new byte[1]), 403, "SignatureDoesNotMatch");
+        rejected(post(fields, new byte[1]), 403, "SignatureDoesNotMatch");
         fields.remove("signature");
-        refused(post(fields, new byte[1]), 400, "InvalidArgument");
+        rejected(post(fields, new byte[1]), 400, "InvalidArgument");
         assertThat(stored("v2").asByteArray()).isEmpty();
     }
 
     @Test
-    void sendsThePageOn() throws Exception {
+    void redirectsOnSuccess() throws Exception {
         String next = "https://example.org/done?x=1";
-        HttpResponse<String> answer =
+        HttpResponse<String> response =
                 post(
                         signed(
                                 Map.of("key", "a b", "success_action_redirect", next),
                                 "[\"starts-with\", \"$key\", \"\"], {\"success_action_redirect\": \"%s\"}"
                                         .formatted(next)),
                         "x".getBytes(UTF_8));
-        assertThat(answer.statusCode()).isEqualTo(303);
-        assertThat(answer.headers().firstValue("Location"))
+        assertThat(response.statusCode()).isEqualTo(303);
+        assertThat(response.headers().firstValue("Location"))
                 .contains(
                         next
                                 + "&bucket=forms&key=a%20b&etag=%22"
@@ -283,58 +283,58 @@ class PostObjectIT {
     }
 
     @Test
-    void refusesWhatThePolicyDoesNotAllow() throws Exception {
+    void rejectsUploadsThatViolateThePolicy() throws Exception {
         byte[] file = "text".getBytes(UTF_8);
         Map<String, String> key = Map.of("key", "k");
         String any = "[\"starts-with\", \"$key\", \"\"]";
-        refused(post(signed(key, "{\"key\": \"other\"}"), file), 403, "AccessDenied");
-        refused(
+        rejected(post(signed(key, "{\"key\": \"other\"}"), file), 403, "AccessDenied");
+        rejected(
                 post(signed(Map.of("key", "k", "acl", "public-read"), any), file),
                 403,
                 "AccessDenied");
-        refused(
+        rejected(
                 post(signed(Map.of("key", "k", "bucket", "another"), any), file),
                 403,
                 "AccessDenied");
-        refused(
+        rejected(
                 post(signed(key, any + ", [\"content-length-range\", 0, 3]"), file),
                 400,
                 "EntityTooLarge");
-        refused(
+        rejected(
                 post(signed(key, any + ", [\"content-length-range\", 5, 9]"), file),
                 400,
                 "EntityTooSmall");
-        refused(post(signed(key, any + ", {}"), file), 400, "InvalidPolicyDocument");
-        refused(post(key, file), 403, "AccessDenied"); // anonymous
+        rejected(post(signed(key, any + ", {}"), file), 400, "InvalidPolicyDocument");
+        rejected(post(key, file), 403, "AccessDenied"); // anonymous
         Map<String, String> forged = signed(key, any);
         forged.put("policy", policy(System.currentTimeMillis() + 2 * HOUR_MS, any));
-        refused(post(forged, file), 403, "SignatureDoesNotMatch");
+        rejected(post(forged, file), 403, "SignatureDoesNotMatch");
         forged.put("x-amz-credential", "nobody/20260101/us-east-1/s3/aws4_request");
         forged.put("x-amz-date", "20260101T000000Z");
-        refused(post(forged, file), 403, "InvalidAccessKeyId");
-        nothingStored();
+        rejected(post(forged, file), 403, "InvalidAccessKeyId");
+        assertNothingStored();
     }
 
     @Test
-    void refusesFormsThatAreNone() throws Exception {
+    void rejectsMalformedForms() throws Exception {
         byte[] file = "text".getBytes(UTF_8);
         Map<String, String> good = signed(Map.of("key", "k"), "[\"starts-with\", \"$key\", \"\"]");
         byte[] body = form(good, "f", file);
         String type = "multipart/form-data; boundary=" + BOUNDARY;
-        refused(send(body, "application/x-www-form-urlencoded"), 412, "PreconditionFailed");
-        refused(send(body, "multipart/form-data"), 400, "MalformedPOSTRequest");
-        refused(send(body, "multipart/form-data; boundary=other"), 400, "IncompleteBody");
-        refused(send(new byte[0], type), 400, "IncompleteBody");
-        refused(
+        rejected(send(body, "application/x-www-form-urlencoded"), 412, "PreconditionFailed");
+        rejected(send(body, "multipart/form-data"), 400, "MalformedPOSTRequest");
+        rejected(send(body, "multipart/form-data; boundary=other"), 400, "IncompleteBody");
+        rejected(send(new byte[0], type), 400, "IncompleteBody");
+        rejected(
                 send(("--" + BOUNDARY + "--\r\n").getBytes(UTF_8), type),
                 400,
                 "IncorrectNumberOfFilesInPostRequest");
-        refused(post(Map.of("acl", "private"), file), 400, "InvalidArgument");
-        refused(
+        rejected(post(Map.of("acl", "private"), file), 400, "InvalidArgument");
+        rejected(
                 post(Map.of("key", "k", "long", "x".repeat(30_000)), file),
                 400,
                 "MaxPostPreDataLengthExceeded");
-        refused(
+        rejected(
                 post(
                         signed(
                                 Map.of("key", "k", "x-amz-meta-a", "1\nSet-Cookie: b"),
@@ -342,14 +342,14 @@ class PostObjectIT {
                         file),
                 400,
                 "InvalidArgument");
-        nothingStored();
+        assertNothingStored();
     }
 
     /**
  * A body that ends before the final boundary must not create an object.
  */
     @Test
-    void aFormCutOffStoresNothing() throws Exception {
+    void truncatedFormStoresNothing() throws Exception {
         byte[] body =
                 form(
                         signed(Map.of("key", "k"), "[\"starts-with\", \"$key\", \"\"]"),
@@ -369,6 +369,6 @@ class PostObjectIT {
             byte[] head = in.readNBytes(12);
             assertThat(new String(head, UTF_8)).isEqualTo("HTTP/1.1 400");
         }
-        nothingStored();
+        assertNothingStored();
     }
 }

@@ -23,7 +23,7 @@ import io.cyxcloud.s3.core.S3Exception;
 import io.cyxcloud.s3.core.SigningScope;
 import io.cyxcloud.s3.core.api.S3Api;
 import io.cyxcloud.s3.handlers.Reply;
-import io.cyxcloud.s3.handlers.RequestNotes;
+import io.cyxcloud.s3.handlers.RequestContext;
 import io.cyxcloud.s3.handlers.S3Dispatcher;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -148,8 +148,8 @@ final class ProbedGateway {
         }
         return switch (first) {
             case ObjectCommand.TagObject _,
-                    ObjectCommand.RetainObject _,
-                    ObjectCommand.HoldObject _ ->
+                    ObjectCommand.SetObjectRetention _,
+                    ObjectCommand.SetObjectLegalHold _ ->
                     new ObjectReply.ObjectAccepted();
             case BucketCommand.SetBucketVersioning _, BucketCommand.SetObjectLock _ ->
                     new BucketReply.BucketDone(metadata.bucket("bucket").orElseThrow());
@@ -167,11 +167,11 @@ final class ProbedGateway {
         changes.clear();
         try {
             Reply reply =
-                    dispatcher.answer(
+                    dispatcher.dispatch(
                             head(request),
                             MemoryBackend.body(request.body()),
                             new Peer("127.0.0.1", true),
-                            new RequestNotes("id"));
+                            new RequestContext("id"));
             String text = reply instanceof Reply.Document document ? document.text() : "";
             return new Outcome(
                     reply.status(), new TreeMap<>(reply.headers()) + text, List.copyOf(changes));

@@ -17,7 +17,7 @@ import io.cyxcloud.s3.core.Peer;
 import io.cyxcloud.s3.core.RequestHead;
 import io.cyxcloud.s3.core.S3Error;
 import io.cyxcloud.s3.core.S3Exception;
-import io.cyxcloud.s3.handlers.RequestNotes;
+import io.cyxcloud.s3.handlers.RequestContext;
 import io.cyxcloud.s3.handlers.S3Dispatcher;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -32,19 +32,19 @@ import org.junit.jupiter.api.io.TempDir;
  * Verifies that writes succeed until the bucket's quota is used up.
  */
 class QuotaTest {
-    private static final String ANYBODY_WRITES =
+    private static final String PUBLIC_WRITE_POLICY =
             """
             {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Principal": "*",
              "Action": "s3:PutObject", "Resource": "arn:aws:s3:::open/*"}]}\
             """;
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     private S3Dispatcher gateway(Quota quota) throws IOException {
         MemoryMetadata metadata = new MemoryMetadata();
         BucketId bucket = new BucketId(UUID.randomUUID());
         metadata.execute(new CreateBucket(command(), "open", bucket, "o", "", 0));
-        Bytes policy = Bytes.copyOf(ANYBODY_WRITES.getBytes(StandardCharsets.UTF_8));
+        Bytes policy = Bytes.copyOf(PUBLIC_WRITE_POLICY.getBytes(StandardCharsets.UTF_8));
         Map.of(BucketSetting.POLICY, policy, BucketSetting.QUOTA, QuotaDocument.of(quota))
                 .forEach((setting, document) ->
                         metadata.execute(
@@ -52,7 +52,7 @@ class QuotaTest {
                                         command(), "open", setting, document, 0, bucket)));
         return new S3Dispatcher(
                 new Addressing(List.of("localhost"), List.of()),
-                MemoryBackend.of(metadata, folder.resolve("kek"), false));
+                MemoryBackend.of(metadata, directory.resolve("kek"), false));
     }
 
     private static CommandId command() {
@@ -63,30 +63,30 @@ class QuotaTest {
         RequestHead head =
                 RequestHead.of("PUT", "/open/" + key, Headers.of(Map.of("host", "localhost")));
         assertThat(
-                        gateway.answer(
+                        gateway.dispatch(
                                         head,
                                         MemoryBackend.body(body),
                                         new Peer("10.0.0.1", true),
-                                        new RequestNotes("id"))
+                                        new RequestContext("id"))
                                 .status())
                 .isEqualTo(200);
     }
 
-    private static void refused(S3Dispatcher gateway, String key, String body, String why) {
+    private static void rejected(S3Dispatcher gateway, String key, String body, String message) {
         assertThatThrownBy(() -> put(gateway, key, body))
                 .isInstanceOfSatisfying(
                         S3Exception.class,
                         e -> assertThat(e.error()).isEqualTo(S3Error.QUOTA_EXCEEDED))
-                .hasMessageContaining(why);
+                .hasMessageContaining(message);
     }
 
     @Test
     void bytesAreCounted() throws IOException {
         S3Dispatcher gateway = gateway(new Quota(10, 0));
         put(gateway, "a", "123456");
-        refused(gateway, "b", "12345", "may hold 10 bytes. Current usage is 6 bytes in 1 objects");
+        rejected(gateway, "b", "12345", "may hold 10 bytes. Current usage is 6 bytes in 1 objects");
         put(gateway, "b", "1234");
-        refused(gateway, "c", "1", "10 bytes");
+        rejected(gateway, "c", "1", "10 bytes");
         put(gateway, "c", "");
     }
 
@@ -95,6 +95,6 @@ class QuotaTest {
         S3Dispatcher gateway = gateway(new Quota(0, 2));
         put(gateway, "a", "");
         put(gateway, "b", "123");
-        refused(gateway, "c", "", "2 objects");
+        rejected(gateway, "c", "", "2 objects");
     }
 }

@@ -34,7 +34,7 @@ class RequestListenerTest {
     private static final String BUCKET = "bucket";
 
     @TempDir Path dir;
-    private final BlockingQueue<AccessRecord> told = new LinkedBlockingQueue<>();
+    private final BlockingQueue<AccessRecord> records = new LinkedBlockingQueue<>();
 
     @SuppressWarnings("NullAway.Init")
     private S3Gateway gateway;
@@ -53,7 +53,7 @@ class RequestListenerTest {
                         streams,
                         streams,
                         new InlineBodies(FileKeyProvider.open(dir.resolve("kek"))),
-                        told::add);
+                        records::add);
         s3 =
                 S3Client.builder()
                         .endpointOverride(URI.create("http://127.0.0.1:" + gateway.port()))
@@ -75,7 +75,7 @@ class RequestListenerTest {
     }
 
     @Test
-    void whatIsDoneIsToldWithItsBytes() throws InterruptedException {
+    void reportsSuccessfulRequestsWithByteCounts() throws InterruptedException {
         s3.putObject(b -> b.bucket(BUCKET).key("k"), RequestBody.fromBytes(new byte[SIZE]));
         AccessRecord put = next();
         assertThat(put.operation()).isEqualTo("put_object");
@@ -88,11 +88,11 @@ class RequestListenerTest {
         assertThat(get.bytesOut()).isEqualTo(SIZE);
         assertThat(get.errorCode()).isEmpty();
         assertThat(get.requester()).isEqualTo("root");
-        assertThat(get.cutOff()).isFalse();
+        assertThat(get.responseIncomplete()).isFalse();
     }
 
     @Test
-    void refusalsAreToldWithTheirError() throws Exception {
+    void reportsRejectionsWithErrorCode() throws Exception {
         assertThatThrownBy(() -> s3.getObjectAsBytes(b -> b.bucket(BUCKET).key("none")))
                 .isInstanceOf(NoSuchKeyException.class);
         AccessRecord missing = next();
@@ -106,15 +106,15 @@ class RequestListenerTest {
                                 .openConnection();
         unknown.setRequestMethod("DELETE");
         assertThat(unknown.getResponseCode()).isEqualTo(501);
-        AccessRecord refused = next();
-        assertThat(refused.operation()).isEmpty();
-        assertThat(refused.bucket()).isEqualTo(BUCKET);
-        assertThat(refused.requester()).isEmpty();
-        assertThat(refused.errorCode()).isEqualTo("NotImplemented");
+        AccessRecord rejected = next();
+        assertThat(rejected.operation()).isEmpty();
+        assertThat(rejected.bucket()).isEqualTo(BUCKET);
+        assertThat(rejected.requester()).isEmpty();
+        assertThat(rejected.errorCode()).isEqualTo("NotImplemented");
     }
 
     private AccessRecord next() throws InterruptedException {
-        AccessRecord report = told.poll(30, TimeUnit.SECONDS);
+        AccessRecord report = records.poll(30, TimeUnit.SECONDS);
         assertThat(report).isNotNull();
         return report;
     }

@@ -57,7 +57,7 @@ class RequiredActionsIT {
                     "GET ?asOf=1",
                     "GET ?asOf=1&list-type=2");
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private final Map<String, Credential> keys = new ConcurrentHashMap<>();
     private final MemoryMetadata metadata = new MemoryMetadata();
     private final HttpClient anonymous = HttpClient.newHttpClient();
@@ -85,7 +85,7 @@ class RequiredActionsIT {
                         metadata,
                         streams,
                         streams,
-                        new InlineBodies(FileKeyProvider.open(folder.resolve("kek"))));
+                        new InlineBodies(FileKeyProvider.open(directory.resolve("kek"))));
         alice = user("alice", "a".repeat(64));
         bob = user("bob", BOB);
         alice.createBucket(b -> b.bucket(BUCKET).objectOwnership("ObjectWriter"));
@@ -121,7 +121,7 @@ class RequiredActionsIT {
     }
 
     @Test
-    void lockStateOfThePastNeedsTheHistoryAction() throws Exception {
+    void pointInTimeLockStateNeedsTheHistoryAction() throws Exception {
         policy(allow("s3:*"));
         assertThat(status("GET /k?asOf=1&retention")).isEqualTo(403);
         assertThat(status("GET /k?asOf=1&legal-hold")).isEqualTo(403);
@@ -157,7 +157,7 @@ class RequiredActionsIT {
         IdentityPolicies both = identity("bob", allow("s3:*", "cyx:*"));
         readAsOf(bob);
         keys.computeIfPresent(
-                "bob", (_, key) -> key.with(both.within(document("", allow("s3:*")), "id")));
+                "bob", (_, key) -> key.with(both.withSessionPolicy(document("", allow("s3:*")), "id")));
         denied(() -> readAsOf(bob));
     }
 
@@ -366,7 +366,7 @@ class RequiredActionsIT {
     }
 
     private IdentityPolicies identity(String user, String statement) {
-        var parsed = IdentityPolicies.NONE.within(document("", statement), "id").limit();
+        var parsed = IdentityPolicies.NONE.withSessionPolicy(document("", statement), "id").sessionPolicy();
         IdentityPolicies policies = new IdentityPolicies(Objects.requireNonNull(parsed), null);
         keys.computeIfPresent(user, (_, key) -> key.with(policies));
         return policies;

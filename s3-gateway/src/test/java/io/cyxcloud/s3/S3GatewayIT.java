@@ -147,7 +147,7 @@ class S3GatewayIT {
  * The in-memory metadata serves a snapshot when stale reads are allowed.
  */
     @Test
-    void aStaleAnswerIsGivenToWhoSaysThatItWillDo() {
+    void servesStaleReadsOnlyWhenClientOptsIn() {
         put("stale/a", bytes(20_000));
         put("stale/b", bytes(1));
         assertThat(staleKeys("true")).containsExactly("stale/a", "stale/b");
@@ -663,14 +663,14 @@ class S3GatewayIT {
                                                             .responseContentType("text/x")))
                             .url()
                             .toURI();
-            HttpResponse<byte[]> answer =
+            HttpResponse<byte[]> response =
                     http.send(
                             HttpRequest.newBuilder(url).build(),
                             HttpResponse.BodyHandlers.ofByteArray());
-            assertThat(answer.statusCode()).isEqualTo(200);
-            assertThat(answer.body()).isEqualTo(bytes(1000));
-            assertThat(answer.headers().firstValue("content-type")).contains("text/x");
-            assertThat(answer.headers().firstValue("x-amz-request-id")).isPresent();
+            assertThat(response.statusCode()).isEqualTo(200);
+            assertThat(response.body()).isEqualTo(bytes(1000));
+            assertThat(response.headers().firstValue("content-type")).contains("text/x");
+            assertThat(response.headers().firstValue("x-amz-request-id")).isPresent();
             HttpResponse<String> tampered =
                     http.send(
                             HttpRequest.newBuilder(URI.create(url + "0")).build(),
@@ -687,7 +687,7 @@ class S3GatewayIT {
     }
 
     @Test
-    void failuresBehindTheGateway() {
+    void mapsBackendFailuresToErrors() {
         put("fail", bytes(200_000));
         try (S3Client once = withoutRetries()) {
             STREAMS.failWrites(IngestException.Kind.TOO_FEW_NODES);

@@ -69,8 +69,8 @@ class S3GatewayLimitsIT {
             } catch (InterruptedException e) {
                 throw new IOException(e);
             }
-            ByteBuffer waste = ByteBuffer.allocateDirect(1 << 20);
-            while (body.read(waste.clear()) >= 0) {
+            ByteBuffer discard = ByteBuffer.allocateDirect(1 << 20);
+            while (body.read(discard.clear()) >= 0) {
                 // drain the body
             }
             return new StreamManifest(
@@ -213,7 +213,7 @@ class S3GatewayLimitsIT {
     }
 
     @Test
-    void aBodyInChunksNeedsNoLength() throws IOException {
+    void chunkedBodyNeedsNoContentLength() throws IOException {
         String chunked = "Transfer-Encoding: chunked";
         String body = "5\r\nhello\r\n0\r\n\r\n";
         assertThat(send("PUT", "localhost", "/bucket/chunked", chunked, body)).contains(" 200 ");
@@ -230,20 +230,20 @@ class S3GatewayLimitsIT {
     }
 
     @Test
-    void aKeySendsSoManyRequestsInASecond() throws IOException {
+    void limitsRequestRatePerKey() throws IOException {
         try (S3Gateway limited = start(2, 0)) {
-            String answer = "";
-            for (int i = 0; i < 100 && !answer.startsWith("HTTP/1.1 503 "); i++) {
-                answer = headBucket(limited);
+            String response = "";
+            for (int i = 0; i < 100 && !response.startsWith("HTTP/1.1 503 "); i++) {
+                response = headBucket(limited);
             }
-            assertThat(answer)
+            assertThat(response)
                     .startsWith("HTTP/1.1 503 ")
                     .containsIgnoringCase("\r\nretry-after: 1\r\n");
         }
     }
 
     @Test
-    void aKeyHasSoManyRequestsOpenAtOnce() throws IOException {
+    void limitsConcurrentRequestsPerKey() throws IOException {
         try (S3Gateway limited = start(0, 1);
                 Socket slow = new Socket(InetAddress.getLoopbackAddress(), limited.port())) {
             write(slow, head("PUT", "localhost", "/new", "Content-Length: 0"));
@@ -318,7 +318,7 @@ class S3GatewayLimitsIT {
     }
 
     @Test
-    void unwantedBodyDoesNotLoseTheAnswer() throws IOException {
+    void unreadBodyDoesNotLoseTheResponse() throws IOException {
         try (Socket socket = connect()) {
             int size = 4 << 20;
             String headers = "Content-Length: " + size;
@@ -329,8 +329,8 @@ class S3GatewayLimitsIT {
     }
 
     @Test
-    void nonsenseIsRefused() throws IOException {
-        for (String nonsense :
+    void rejectsMalformedRequests() throws IOException {
+        for (String malformed :
                 new String[] {
                     "nonsense\r\n\r\n",
                     "GET / HTTP/1.1\r\nHost: localhost\r\nX: " + "x".repeat(20_000) + "\r\n\r\n",
@@ -338,9 +338,9 @@ class S3GatewayLimitsIT {
                     "PUT /b/k HTTP/1.1\r\nHost: localhost\r\nContent-Length: x\r\n\r\n",
                 }) {
             try (Socket socket = connect()) {
-                write(socket, nonsense);
+                write(socket, malformed);
                 assertThat(readHead(socket))
-                        .as(nonsense.substring(0, 12))
+                        .as(malformed.substring(0, 12))
                         .containsPattern("^HTTP/1.[01] 4");
             }
         }
@@ -369,7 +369,7 @@ class S3GatewayLimitsIT {
     }
 
     @Test
-    void overloadIsAnsweredSlowDown() throws IOException {
+    void respondsSlowDownUnderOverload() throws IOException {
         CountDownLatch latch = new CountDownLatch(1);
         GATE.open = latch;
         Socket[] held = new Socket[IN_FLIGHT_MAX];

@@ -24,7 +24,7 @@ public final class TokenIssuer implements AutoCloseable {
 
     private final HttpServer http;
     private final AtomicInteger fetches = new AtomicInteger();
-    private volatile RsaJsonWebKey key = draw("k1");
+    private volatile RsaJsonWebKey key = generateKey("k1");
 
     public TokenIssuer() throws IOException {
         http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -57,7 +57,7 @@ public final class TokenIssuer implements AutoCloseable {
                 });
     }
 
-    private static RsaJsonWebKey draw(String id) {
+    private static RsaJsonWebKey generateKey(String id) {
         try {
             RsaJsonWebKey key = RsaJwkGenerator.generateJwk(KEY_BITS);
             key.setKeyId(id);
@@ -88,8 +88,8 @@ public final class TokenIssuer implements AutoCloseable {
     /**
  * Replaces the issuer's only signing key.
  */
-    public void changeKey(String id) {
-        key = draw(id);
+    public void rotateKey(String id) {
+        key = generateKey(id);
     }
 
     /**

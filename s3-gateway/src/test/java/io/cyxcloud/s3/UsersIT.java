@@ -18,7 +18,7 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.ingest.InlineBodies;
 import io.cyxcloud.ingest.seal.FileKeyProvider;
-import io.cyxcloud.ingest.seal.SecretSealer;
+import io.cyxcloud.ingest.seal.SecretCipher;
 import io.cyxcloud.s3.core.AccessKeys;
 import io.cyxcloud.s3.core.Credential;
 import io.cyxcloud.s3.identity.UserCredentials;
@@ -52,7 +52,7 @@ class UsersIT {
     private static final CommandId COMMAND = new CommandId(UUID.randomUUID());
     private static final ObjectIdentifier K = ObjectIdentifier.builder().key("k").build();
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private final AccessKeys keys = new AccessKeys();
     private final MemoryMetadata metadata = new MemoryMetadata();
     private UserCredentials credentials;
@@ -63,8 +63,8 @@ class UsersIT {
 
     @BeforeEach
     void start() throws IOException {
-        FileKeyProvider master = FileKeyProvider.open(folder.resolve("kek"));
-        SecretSealer secrets = new SecretSealer(master);
+        FileKeyProvider master = FileKeyProvider.open(directory.resolve("kek"));
+        SecretCipher secrets = new SecretCipher(master);
         credentials = new UserCredentials(ROOT, secrets);
         MemoryStreams streams = new MemoryStreams();
         gateway =
@@ -84,7 +84,7 @@ class UsersIT {
                             name,
                             name + "-id",
                             name + "-key",
-                            secrets.seal(name + "-key", name + "-secret"),
+                            secrets.encrypt(name + "-key", name + "-secret"),
                             2));
         }
         root = client(ROOT.accessKey(), ROOT.secretKey());
@@ -124,24 +124,24 @@ class UsersIT {
     }
 
     @Test
-    void noKeyIsUnknownBeforeAllAreRead() {
+    void respondsUnavailableUntilKeysAreLoaded() {
         assertFails(503, "ServiceUnavailable", () -> alice.listBuckets());
         assertThat(root.listBuckets().buckets()).isEmpty();
-        credentials.know(keys);
+        credentials.setUsers(keys);
         assertThat(alice.listBuckets().buckets()).isEmpty();
-        try (S3Client nobody = client("nobody-key", "x")) {
-            assertFails(403, "InvalidAccessKeyId", () -> nobody.listBuckets());
+        try (S3Client unknownUser = client("nobody-key", "x")) {
+            assertFails(403, "InvalidAccessKeyId", () -> unknownUser.listBuckets());
         }
         try (S3Client wrong = client("alice-key", "bob-secret")) {
             assertFails(403, "SignatureDoesNotMatch", () -> wrong.listBuckets());
         }
-        credentials.know(null);
+        credentials.setUsers(null);
         assertFails(503, "ServiceUnavailable", () -> alice.listBuckets());
     }
 
     @Test
-    void aKeyThatIsDisabledOrDeletedIsRefused() {
-        credentials.know(keys);
+    void aKeyThatIsDisabledOrDeletedIsRejected() {
+        credentials.setUsers(keys);
         assertThat(alice.listBuckets().buckets()).isEmpty();
         keys.apply(
                 new AccessKeyStatusChanged(
@@ -157,8 +157,8 @@ class UsersIT {
     }
 
     @Test
-    void eachUsesItsOwnBucketsAndRootAll() {
-        credentials.know(keys);
+    void usersAccessOwnBucketsAndRootAccessesAll() {
+        credentials.setUsers(keys);
         alice.createBucket(b -> b.bucket("of-alice"));
         alice.putObject(b -> b.bucket("of-alice").key("k"), RequestBody.fromString("hers"));
         bob.createBucket(b -> b.bucket("of-bob"));
@@ -198,12 +198,12 @@ class UsersIT {
     }
 
     @Test
-    void policiesOfAUserOpenBucketsOfOthersAndCloseItsOwn() {
-        credentials.know(keys);
+    void userPolicyGrantsOtherBucketsAndDeniesOwn() {
+        credentials.setUsers(keys);
         alice.createBucket(b -> b.bucket("of-alice"));
         alice.putObject(b -> b.bucket("of-alice").key("k"), RequestBody.fromString("hers"));
         bob.createBucket(b -> b.bucket("of-bob"));
-        writeOfBob(
+        setBobsPolicy(
                 """
                 {"Statement": [
                   {"Effect": "Allow", "Action": ["s3:GetObject", "s3:DeleteObject"],
@@ -226,13 +226,13 @@ class UsersIT {
                                         b.bucket("of-alice").delete(d -> d.objects(List.of(K))))
                                 .errors())
                 .isEmpty();
-        writeOfBob("{\"Statement\":{\"Effect\":\"Deny\",\"Action\":\"*\",\"Resource\":\"*\"}}");
+        setBobsPolicy("{\"Statement\":{\"Effect\":\"Deny\",\"Action\":\"*\",\"Resource\":\"*\"}}");
         assertFails(403, "AccessDenied", () -> bob.listBuckets());
         keys.apply(new EntityDeleted(COMMAND, Entity.user("bob"), 5));
         bob.createBucket(b -> b.bucket("more-of-bob"));
     }
 
-    private void writeOfBob(String document) {
+    private void setBobsPolicy(String document) {
         keys.apply(
                 new EntityChanged(
                         COMMAND,
@@ -245,8 +245,8 @@ class UsersIT {
  * The name now belongs to another owner, while the gateway still caches the old one.
  */
     @Test
-    void aNameGoesToItsNewOwner() {
-        credentials.know(keys);
+    void reusedBucketNameBelongsToNewOwner() {
+        credentials.setUsers(keys);
         alice.createBucket(b -> b.bucket("moved"));
         assertThat(alice.listObjectsV2(b -> b.bucket("moved")).contents()).isEmpty();
         metadata.deleteElsewhere("moved");
@@ -261,8 +261,8 @@ class UsersIT {
     }
 
     @Test
-    void whoCopiesMaySayWhomTheSourceBelongsTo() {
-        credentials.know(keys);
+    void copyChecksExpectedSourceBucketOwner() {
+        credentials.setUsers(keys);
         alice.createBucket(b -> b.bucket("of-alice"));
         alice.putObject(b -> b.bucket("of-alice").key("k"), RequestBody.fromString("hers"));
         bob.createBucket(b -> b.bucket("of-bob"));
@@ -286,20 +286,20 @@ class UsersIT {
     }
 
     @Test
-    void ownersAreThoseOfTheBucketsWhoeverAsks() {
-        credentials.know(keys);
+    void reportsBucketOwnerRegardlessOfRequester() {
+        credentials.setUsers(keys);
         alice.createBucket(b -> b.bucket("of-alice"));
         alice.putObject(b -> b.bucket("of-alice").key("k"), RequestBody.fromString("hers"));
         Owner owner = Owner.builder().id("alice-id").displayName("ALICE").build();
         assertThat(alice.listBuckets().owner()).isEqualTo(owner);
-        for (S3Client asking : new S3Client[] {alice, root}) {
-            assertThat(asking.listObjectsV2(b -> b.bucket("of-alice").fetchOwner(true)).contents())
+        for (S3Client requester : new S3Client[] {alice, root}) {
+            assertThat(requester.listObjectsV2(b -> b.bucket("of-alice").fetchOwner(true)).contents())
                     .singleElement()
                     .satisfies(object -> assertThat(object.owner()).isEqualTo(owner));
-            assertThat(asking.listObjects(b -> b.bucket("of-alice")).contents())
+            assertThat(requester.listObjects(b -> b.bucket("of-alice")).contents())
                     .singleElement()
                     .satisfies(object -> assertThat(object.owner()).isEqualTo(owner));
-            assertThat(asking.getBucketAcl(b -> b.bucket("of-alice")).owner()).isEqualTo(owner);
+            assertThat(requester.getBucketAcl(b -> b.bucket("of-alice")).owner()).isEqualTo(owner);
         }
         assertThat(root.listBuckets().owner().id()).isEqualTo("root-id");
     }

@@ -13,7 +13,7 @@ import io.cyxcloud.s3.core.Headers;
 import io.cyxcloud.s3.core.Peer;
 import io.cyxcloud.s3.core.RequestHead;
 import io.cyxcloud.s3.handlers.Reply;
-import io.cyxcloud.s3.handlers.RequestNotes;
+import io.cyxcloud.s3.handlers.RequestContext;
 import io.cyxcloud.s3.handlers.S3Dispatcher;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class WebsiteTest {
     private static final BucketId BUCKET = new BucketId(new UUID(0, 1));
-    private static final String ANYBODY =
+    private static final String PUBLIC_POLICY =
             """
             {"Statement": [{"Effect": "Allow", "Principal": "*",
              "Action": ["s3:PutObject", "s3:GetObject"], "Resource": "arn:aws:s3:::site/*"},
@@ -51,20 +51,20 @@ class WebsiteTest {
             <ReplaceKeyPrefixWith>#!/</ReplaceKeyPrefixWith></Redirect></RoutingRule>
             </RoutingRules></WebsiteConfiguration>\
             """;
-    private static final String ELSEWHERE =
+    private static final String REDIRECT_ALL =
             """
             <WebsiteConfiguration><RedirectAllRequestsTo><HostName>new.example</HostName>
             </RedirectAllRequestsTo></WebsiteConfiguration>\
             """;
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private final MemoryMetadata metadata = new MemoryMetadata();
     private S3Dispatcher gateway;
 
     @BeforeEach
     void start() throws IOException {
         metadata.execute(new CreateBucket(command(), "site", BUCKET, "o", "", 0));
-        set(BucketSetting.POLICY, ANYBODY);
+        set(BucketSetting.POLICY, PUBLIC_POLICY);
         gateway = open();
         put("index.html", Map.of());
         put("docs/index.html", Map.of());
@@ -77,7 +77,7 @@ class WebsiteTest {
     private S3Dispatcher open() throws IOException {
         return new S3Dispatcher(
                 new Addressing(List.of("localhost"), List.of("web.localhost")),
-                MemoryBackend.of(metadata, folder.resolve("kek"), false));
+                MemoryBackend.of(metadata, directory.resolve("kek"), false));
     }
 
     private static CommandId command() {
@@ -93,11 +93,11 @@ class WebsiteTest {
             throws IOException {
         Map<String, String> headers = new TreeMap<>(more);
         headers.put("host", host);
-        return gateway.answer(
+        return gateway.dispatch(
                 RequestHead.of(method, path, Headers.of(headers)),
                 MemoryBackend.body(method.equals("PUT") ? path : ""),
                 new Peer("10.0.0.1", false),
-                new RequestNotes("id"));
+                new RequestContext("id"));
     }
 
     private void put(String key, Map<String, String> headers) throws IOException {
@@ -124,7 +124,7 @@ class WebsiteTest {
     }
 
     @Test
-    void foldersHaveTheirIndex() throws IOException {
+    void servesIndexDocuments() throws IOException {
         set(BucketSetting.WEBSITE, PAGES);
         assertThat(visit("/")).isEqualTo("200 /site/index.html");
         assertThat(visit("/index.html?versionId=x")).isEqualTo("200 /site/index.html");
@@ -142,18 +142,18 @@ class WebsiteTest {
     }
 
     @Test
-    void visitorsAreSentElsewhere() throws IOException {
+    void appliesRedirects() throws IOException {
         set(BucketSetting.WEBSITE, PAGES);
         assertThat(visit("/moved")).isEqualTo("301 /docs/");
         assertThat(visit("/old/a%20b")).isEqualTo("301 http://site.web.localhost/new/a%20b");
         assertThat(visit("/app/x")).isEqualTo("307 https://app.example/#!/x");
-        set(BucketSetting.WEBSITE, ELSEWHERE);
+        set(BucketSetting.WEBSITE, REDIRECT_ALL);
         gateway = open();
         assertThat(visit("/docs/")).isEqualTo("301 http://new.example/docs/");
     }
 
     @Test
-    void whatIsNotThereIsAPage() throws IOException {
+    void servesErrorPages() throws IOException {
         assertThat(visit("/")).startsWith("404 <!DOCTYPE html>").contains("NoSuchWebsite");
         put("elsewhere", Map.of());
         set(BucketSetting.WEBSITE, PAGES);

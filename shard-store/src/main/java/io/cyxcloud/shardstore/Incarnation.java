@@ -12,10 +12,10 @@ import java.util.List;
 record Incarnation(long startedMs, NodeEndpoint endpoint) {
     private static final Comparator<Incarnation> BY_START =
             Comparator.comparingLong(Incarnation::startedMs)
-                    .thenComparing(one -> one.endpoint.toString());
+                    .thenComparing(incarnation -> incarnation.endpoint.toString());
 
-    static Incarnation of(Heartbeat beat) {
-        return new Incarnation(beat.startedMs(), beat.endpoint());
+    static Incarnation of(Heartbeat heartbeat) {
+        return new Incarnation(heartbeat.startedMs(), heartbeat.endpoint());
     }
 
     /**
@@ -23,14 +23,14 @@ record Incarnation(long startedMs, NodeEndpoint endpoint) {
  */
     static List<Incarnation> of(StorageNodeConfig config, NodeStart start) {
         return config.endpoints().stream()
-                .map(at -> new Incarnation(start.startedMs(), at))
+                .map(endpoint -> new Incarnation(start.startedMs(), endpoint))
                 .toList();
     }
 
     /**
  * Compares by start time, then by endpoint, so that all processes agree on which one is older.
  */
-    boolean isElderThan(Incarnation other) {
+    boolean isOlderThan(Incarnation other) {
         return BY_START.compare(this, other) < 0;
     }
 }

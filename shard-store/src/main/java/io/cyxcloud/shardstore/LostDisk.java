@@ -8,11 +8,11 @@ import java.nio.file.Path;
  * A disk that could not be opened.
  * @param reason one-line explanation for the operator
  */
-record LostDisk(Path folder, String reason) {
+record LostDisk(Path directory, String reason) {
     /**
  * Reports the disk's shards as missing, as far as its index is still readable.
  */
     void report(ShardPublisher publisher) {
-        publisher.reportMissing(visitor -> ShardEngine.readIndex(folder, visitor));
+        publisher.reportMissing(visitor -> ShardEngine.readIndex(directory, visitor));
     }
 }

@@ -7,4 +7,4 @@ import java.nio.file.Path;
 /**
  * One disk of a node: its directory, its engine and the publisher of its shard events.
  */
-record NodeDisk(Path folder, ShardEngine engine, ShardPublisher publisher) {}
+record NodeDisk(Path directory, ShardEngine engine, ShardPublisher publisher) {}

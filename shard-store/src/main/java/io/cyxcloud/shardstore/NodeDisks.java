@@ -7,10 +7,10 @@ import io.cyxcloud.shardstore.disk.EngineConfig;
 import io.cyxcloud.shardstore.disk.EngineHealth;
 import io.cyxcloud.shardstore.disk.EngineReport;
 import io.cyxcloud.shardstore.disk.ShardEngine;
-import io.cyxcloud.shardstore.disk.StorageFolderException;
+import io.cyxcloud.shardstore.disk.StorageDirectoryException;
 import io.cyxcloud.shardstore.hash.Blake3;
 import io.cyxcloud.shardstore.inventory.LocalShards;
-import io.cyxcloud.shardstore.kafka.ShardFacts;
+import io.cyxcloud.shardstore.kafka.ShardEventSink;
 import io.cyxcloud.shardstore.kafka.ShardPublisher;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
@@ -48,7 +48,7 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
     private final List<LostDisk> lost;
     private final NodeId node;
     // Target disks of in-flight puts, so that concurrent puts of one shard go to the same disk.
-    private final ConcurrentHashMap<ShardId, NodeDisk> arriving = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<ShardId, NodeDisk> putsInFlight = new ConcurrentHashMap<>();
 
     private NodeDisks(NodeId node, List<NodeDisk> disks, List<LostDisk> lost) {
         this.node = node;
@@ -58,26 +58,26 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
 
     /**
  * Opens all data directories of the node. Skips unreadable directories as long as one can be opened.
- * @throws StorageFolderException if a directory belongs to another node or is in use, or if none is readable
+ * @throws StorageDirectoryException if a directory belongs to another node or is in use, or if none is readable
  */
-    static NodeDisks open(StorageNodeConfig config, ShardFacts facts, InstantSource clock) {
+    static NodeDisks open(StorageNodeConfig config, ShardEventSink facts, InstantSource clock) {
         NodeIdentity.claim(config.dataDirs(), config.id());
         List<NodeDisk> disks = new ArrayList<>();
         List<LostDisk> lost = new ArrayList<>();
-        @Nullable StorageFolderException last = null;
-        for (Path folder : config.dataDirs()) {
+        @Nullable StorageDirectoryException last = null;
+        for (Path directory : config.dataDirs()) {
             try {
-                disks.add(open(folder, config, facts, clock));
-            } catch (StorageFolderException e) {
+                disks.add(open(directory, config, facts, clock));
+            } catch (StorageDirectoryException e) {
                 last = e;
-                if (e.isRefusal()) {
+                if (e.isRejection()) {
                     break;
                 }
                 LOG.error("node {} could not open a disk and continues without it", config.id(), e);
-                lost.add(new LostDisk(folder, String.valueOf(e.getMessage())));
+                lost.add(new LostDisk(directory, String.valueOf(e.getMessage())));
             }
         }
-        if (last != null && (last.isRefusal() || disks.isEmpty())) {
+        if (last != null && (last.isRejection() || disks.isEmpty())) {
             disks.forEach(disk -> disk.engine().close());
             throw last;
         }
@@ -85,7 +85,7 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
     }
 
     private static NodeDisk open(
-            Path folder, StorageNodeConfig config, ShardFacts facts, InstantSource clock) {
+            Path directory, StorageNodeConfig config, ShardEventSink facts, InstantSource clock) {
         ShardPublisher publisher =
                 new ShardPublisher(
                         config.id(),
@@ -93,22 +93,22 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
                         clock,
                         config.limits().unpublishedCountMax(),
                         config.engine().queueCountMax());
-        ShardEngine engine = ShardEngine.open(folder, bounds(folder, config), publisher, clock);
-        return new NodeDisk(folder, engine, publisher);
+        ShardEngine engine = ShardEngine.open(directory, engineConfigFor(directory, config), publisher, clock);
+        return new NodeDisk(directory, engine, publisher);
     }
 
     /**
  * Returns the disk's engine configuration. With several disks, capacity is capped at the file system size.
  */
-    private static EngineConfig bounds(Path folder, StorageNodeConfig config) {
+    private static EngineConfig engineConfigFor(Path directory, StorageNodeConfig config) {
         if (config.dataDirs().size() == 1) {
             return config.engine();
         }
         try {
-            return config.engine().upTo(Files.getFileStore(folder).getTotalSpace());
+            return config.engine().withCapacityAtMost(Files.getFileStore(directory).getTotalSpace());
         } catch (IOException e) {
-            throw new StorageFolderException(
-                    "directory " + folder + " cannot be read: " + e.getMessage(), e);
+            throw new StorageDirectoryException(
+                    "directory " + directory + " cannot be read: " + e.getMessage(), e);
         }
     }
 
@@ -122,9 +122,9 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
     /**
  * Returns the disks that have not been lost since startup, or all disks if every one is lost.
  */
-    private List<NodeDisk> present() {
-        List<NodeDisk> present = disks.stream().filter(disk -> !disk.engine().isLost()).toList();
-        return present.isEmpty() ? disks : present;
+    private List<NodeDisk> activeDisks() {
+        List<NodeDisk> active = disks.stream().filter(disk -> !disk.engine().isLost()).toList();
+        return active.isEmpty() ? disks : active;
     }
 
     /**
@@ -147,15 +147,15 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
         NodeDisk disk;
         try {
             disk =
-                    asked(id)
+                    lookUp(id)
                             .holder()
-                            .orElseGet(() -> arriving.computeIfAbsent(id, shard -> drawn()));
+                            .orElseGet(() -> putsInFlight.computeIfAbsent(id, shard -> chooseDisk()));
         } catch (ShardException e) {
             payload.release();
             return CompletableFuture.failedFuture(e);
         }
         CompletableFuture<Void> done = disk.engine().put(id, payload, blake3);
-        return done.whenComplete((ok, failure) -> arriving.remove(id, disk));
+        return done.whenComplete((ok, failure) -> putsInFlight.remove(id, disk));
     }
 
     /**
@@ -164,13 +164,13 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
     public CompletableFuture<Void> delete(ShardId id) {
         Optional<NodeDisk> disk;
         try {
-            disk = asked(id).surely();
+            disk = lookUp(id).holderOrThrow();
         } catch (ShardException e) {
             return CompletableFuture.failedFuture(e);
         }
-        NodeDisk onItsWay = arriving.get(id);
-        return disk.or(() -> Optional.ofNullable(onItsWay))
-                .orElse(present().getFirst())
+        NodeDisk putTarget = putsInFlight.get(id);
+        return disk.or(() -> Optional.ofNullable(putTarget))
+                .orElse(activeDisks().getFirst())
                 .engine()
                 .delete(id);
     }
@@ -179,9 +179,9 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
  * Reads a range of a shard from its disk. See {@link ShardEngine#read}.
  */
     public ShardSlice read(ShardId id, int offset, int lengthBytes) {
-        return asked(id)
-                .surely()
-                .orElse(present().getFirst()) // throws NOT_FOUND
+        return lookUp(id)
+                .holderOrThrow()
+                .orElse(activeDisks().getFirst()) // throws NOT_FOUND
                 .engine()
                 .read(id, offset, lengthBytes);
     }
@@ -191,7 +191,7 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
  */
     @Override
     public Optional<ShardStat> stat(ShardId id) {
-        return asked(id).surely().flatMap(disk -> disk.engine().stat(id));
+        return lookUp(id).holderOrThrow().flatMap(disk -> disk.engine().stat(id));
     }
 
     /**
@@ -224,12 +224,12 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
                 range.after(),
                 (id, stat) -> {
                     boolean inside = range.contains(id);
-                    boolean room = shards.size() < countMax;
-                    if (inside && room) {
+                    boolean capacity = shards.size() < countMax;
+                    if (inside && capacity) {
                         shards.add(new ShardPage.Entry(id, stat));
                     }
-                    more.set(inside && !room);
-                    return inside && room;
+                    more.set(inside && !capacity);
+                    return inside && capacity;
                 });
         return new ShardPage(shards, more.get());
     }
@@ -238,11 +238,11 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
  * The result of looking up a shard on all disks.
  * @param failure the error from a disk that could not be queried and may hold the shard
  */
-    private record Asked(Optional<NodeDisk> holder, @Nullable ShardException failure) {
+    private record ShardLookup(Optional<NodeDisk> holder, @Nullable ShardException failure) {
         /**
  * Returns the disk that holds the shard, or empty if none does. Throws UNAVAILABLE if that is unknown.
  */
-        Optional<NodeDisk> surely() {
+        Optional<NodeDisk> holderOrThrow() {
             if (holder.isEmpty() && failure != null) {
                 throw failure;
             }
@@ -250,35 +250,35 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
         }
     }
 
-    private Asked asked(ShardId id) {
-        List<NodeDisk> present = present();
+    private ShardLookup lookUp(ShardId id) {
+        List<NodeDisk> active = activeDisks();
         if (disks.size() == 1) {
-            return new Asked(Optional.of(disks.getFirst()), null);
+            return new ShardLookup(Optional.of(disks.getFirst()), null);
         }
         @Nullable ShardException failure = null;
-        for (NodeDisk disk : present) {
+        for (NodeDisk disk : active) {
             try {
                 if (disk.engine().stat(id).isPresent()) {
-                    return new Asked(Optional.of(disk), null);
+                    return new ShardLookup(Optional.of(disk), null);
                 }
             } catch (ShardException e) {
                 failure = e;
             }
         }
-        return new Asked(Optional.empty(), failure);
+        return new ShardLookup(Optional.empty(), failure);
     }
 
     /**
  * Picks a random writable disk, weighted by free capacity.
  */
-    private NodeDisk drawn() {
+    private NodeDisk chooseDisk() {
         List<NodeDisk> open = new ArrayList<>();
-        long[] room = new long[disks.size()];
+        long[] capacity = new long[disks.size()];
         long total = 0;
         for (NodeDisk disk : disks) {
             if (!(disk.engine().health() instanceof EngineHealth.Failed)) {
-                room[open.size()] = disk.engine().availableBytes();
-                total += room[open.size()];
+                capacity[open.size()] = disk.engine().availableBytes();
+                total += capacity[open.size()];
                 open.add(disk);
             }
         }
@@ -287,8 +287,8 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
         }
         long at = total == 0 ? 0 : ThreadLocalRandom.current().nextLong(total);
         int index = 0;
-        while (index < open.size() - 1 && at >= room[index]) {
-            at -= room[index++];
+        while (index < open.size() - 1 && at >= capacity[index]) {
+            at -= capacity[index++];
         }
         return open.get(index);
     }
@@ -305,7 +305,7 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
         }
         PriorityQueue<Entry> heads =
                 new PriorityQueue<>(Comparator.comparing(Entry::id, ShardOrder.BY_ID));
-        for (NodeDisk disk : present()) {
+        for (NodeDisk disk : activeDisks()) {
             next(disk, after).ifPresent(heads::add);
         }
         while (true) {
@@ -333,14 +333,14 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
  * Returns whether the backlog of unpublished events is so large that puts must be rejected.
  */
     boolean isSaturated() {
-        return present().stream().anyMatch(disk -> disk.publisher().saturated());
+        return activeDisks().stream().anyMatch(disk -> disk.publisher().isSaturated());
     }
 
     /**
  * Returns the publisher for reports that do not belong to a specific disk.
  */
     ShardPublisher publisher() {
-        return present().getFirst().publisher();
+        return activeDisks().getFirst().publisher();
     }
 
     /**
@@ -363,12 +363,12 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
                 case EngineHealth.Healthy() -> {}
                 case EngineHealth.Degraded(String reason) -> {
                     if (!hasSpace || !reason.startsWith(EngineHealth.FULL)) {
-                        reasons.add(of(disk, reason));
+                        reasons.add(describe(disk, reason));
                     }
                 }
                 case EngineHealth.Failed(String reason) -> {
                     failed++;
-                    reasons.add(of(disk, reason));
+                    reasons.add(describe(disk, reason));
                 }
             }
         }
@@ -382,32 +382,32 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
     }
 
     private long availableBytes() {
-        return present().stream().mapToLong(disk -> disk.engine().availableBytes()).sum();
+        return activeDisks().stream().mapToLong(disk -> disk.engine().availableBytes()).sum();
     }
 
-    private String of(NodeDisk disk, String reason) {
-        return disks.size() + lost.size() == 1 ? reason : disk.folder() + ": " + reason;
+    private String describe(NodeDisk disk, String reason) {
+        return disks.size() + lost.size() == 1 ? reason : disk.directory() + ": " + reason;
     }
 
     /**
  * Returns totals over all disks, with the highest latencies and the lowest scrub progress.
  */
     public EngineReport report() {
-        return present().stream()
+        return activeDisks().stream()
                 .map(disk -> disk.engine().report())
                 .reduce(EngineReport::plus)
                 .orElseThrow();
     }
 
     public long capacityBytes() {
-        return present().stream().mapToLong(disk -> disk.engine().capacityBytes()).sum();
+        return activeDisks().stream().mapToLong(disk -> disk.engine().capacityBytes()).sum();
     }
 
     /**
  * Returns the size of all segments, including deleted shards that are not yet compacted.
  */
     public long usedBytes() {
-        return present().stream().mapToLong(disk -> disk.engine().usedBytes()).sum();
+        return activeDisks().stream().mapToLong(disk -> disk.engine().usedBytes()).sum();
     }
 
     @Override
@@ -417,7 +417,7 @@ public final class NodeDisks implements LocalShards, AutoCloseable {
             try {
                 disk.engine().close();
             } catch (RuntimeException e) {
-                LOG.error("failed to close disk {}", disk.folder(), e);
+                LOG.error("failed to close disk {}", disk.directory(), e);
             }
         }
     }

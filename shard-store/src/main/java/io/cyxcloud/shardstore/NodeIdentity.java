@@ -2,7 +2,7 @@ package io.cyxcloud.shardstore;
 
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.shardstore.disk.StorageFolderException;
+import io.cyxcloud.shardstore.disk.StorageDirectoryException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,20 +24,20 @@ final class NodeIdentity {
 
     /**
  * Claims new directories for the node and checks that existing ones belong to it. Unreadable directories are only logged here; opening them fails later.
- * @throws StorageFolderException if a directory belongs to another node, or two have the same disk id
+ * @throws StorageDirectoryException if a directory belongs to another node, or two have the same disk id
  */
-    static void claim(List<Path> folders, NodeId id) {
+    static void claim(List<Path> directories, NodeId id) {
         Map<String, Path> seen = new HashMap<>();
-        for (Path folder : folders) {
+        for (Path directory : directories) {
             try {
-                String disk = claim(folder, id);
-                Path before = seen.putIfAbsent(disk, folder);
+                String disk = claim(directory, id);
+                Path before = seen.putIfAbsent(disk, directory);
                 if (before != null) {
-                    throw StorageFolderException.refusal(
-                            "directories " + before + " and " + folder + " are copies of one disk");
+                    throw StorageDirectoryException.rejection(
+                            "directories " + before + " and " + directory + " are copies of one disk");
                 }
             } catch (IOException e) {
-                LOG.warn("{} cannot be read: {}", folder, e.toString());
+                LOG.warn("{} cannot be read: {}", directory, e.toString());
             }
         }
     }
@@ -45,17 +45,17 @@ final class NodeIdentity {
     /**
  * Claims one directory and returns its disk id, which is generated on first use.
  */
-    private static String claim(Path folder, NodeId id) throws IOException {
-        Path file = folder.resolve(FILE_NAME);
-        DurableFiles.createDirectories(folder);
+    private static String claim(Path directory, NodeId id) throws IOException {
+        Path file = directory.resolve(FILE_NAME);
+        DurableFiles.createDirectories(directory);
         if (!Files.exists(file)) {
             return write(file, id);
         }
         List<String> lines = Files.readAllLines(file);
         String owner = lines.isEmpty() ? "" : lines.getFirst().strip();
         if (!owner.equals(id.value())) {
-            throw StorageFolderException.refusal(
-                    "directory " + folder + " belongs to node '" + owner + "', not to " + id);
+            throw StorageDirectoryException.rejection(
+                    "directory " + directory + " belongs to node '" + owner + "', not to " + id);
         }
         return lines.size() > 1 ? lines.get(1).strip() : write(file, id);
     }

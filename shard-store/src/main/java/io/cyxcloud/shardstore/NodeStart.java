@@ -15,9 +15,9 @@ import org.slf4j.LoggerFactory;
  * Records one start of a node. The start time and the directory's location are written to the file {@code node-start} in each data directory before the first heartbeat. Start times increase even if the clock goes backwards, so if two processes run on copies of one directory, the later process has the greater time.
  * @param startedMs Unix ms; greater than that of every earlier start in these directories
  * @param previousMs time of the previous start, or 0 if there was none
- * @param isElsewhere whether a directory was moved or the machine rebooted; in that case holding the directory lock does not prove that the previous process has ended
+ * @param isRelocated whether a directory was moved or the machine rebooted; in that case holding the directory lock does not prove that the previous process has ended
  */
-record NodeStart(long startedMs, long previousMs, boolean isElsewhere) {
+record NodeStart(long startedMs, long previousMs, boolean isRelocated) {
     private static final Logger LOG = LoggerFactory.getLogger(NodeStart.class);
     private static final String FILE_NAME = "node-start";
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
@@ -25,34 +25,34 @@ record NodeStart(long startedMs, long previousMs, boolean isElsewhere) {
     /**
  * Computes the next start for directories that this process has locked.
  */
-    static NodeStart next(List<Path> folders, long nowMs) {
+    static NodeStart next(List<Path> directories, long nowMs) {
         long previousMs = 0;
-        boolean elsewhere = false;
-        for (Path folder : folders) {
+        boolean relocated = false;
+        for (Path directory : directories) {
             try {
-                List<String> lines = Files.readAllLines(folder.resolve(FILE_NAME));
+                List<String> lines = Files.readAllLines(directory.resolve(FILE_NAME));
                 previousMs = Math.max(previousMs, Long.parseLong(lines.getFirst().strip()));
-                elsewhere |= !lines.getLast().strip().equals(place(folder));
+                relocated |= !lines.getLast().strip().equals(locationFingerprint(directory));
             } catch (NoSuchFileException e) {
                 // A new directory is not a copy.
             } catch (IOException | NumberFormatException | NoSuchElementException e) {
-                LOG.warn("cannot read {} in {}: {}", FILE_NAME, folder, e.toString());
-                elsewhere = true;
+                LOG.warn("cannot read {} in {}: {}", FILE_NAME, directory, e.toString());
+                relocated = true;
             }
         }
-        return new NodeStart(Math.max(nowMs, previousMs + 1), previousMs, elsewhere);
+        return new NodeStart(Math.max(nowMs, previousMs + 1), previousMs, relocated);
     }
 
     /**
  * Durably writes this start to every writable directory.
  */
-    void keep(List<Path> folders) {
-        for (Path folder : folders) {
+    void persist(List<Path> directories) {
+        for (Path directory : directories) {
             try {
                 DurableFiles.replace(
-                        folder.resolve(FILE_NAME), startedMs + "\n" + place(folder) + "\n");
+                        directory.resolve(FILE_NAME), startedMs + "\n" + locationFingerprint(directory) + "\n");
             } catch (IOException e) {
-                LOG.warn("cannot write {} in {}: {}", FILE_NAME, folder, e.toString());
+                LOG.warn("cannot write {} in {}: {}", FILE_NAME, directory, e.toString());
             }
         }
     }
@@ -60,9 +60,9 @@ record NodeStart(long startedMs, long previousMs, boolean isElsewhere) {
     /**
  * Returns the kernel's boot id combined with the directory's file key.
  */
-    private static String place(Path folder) throws IOException {
+    private static String locationFingerprint(Path directory) throws IOException {
         String boot = Files.isReadable(BOOT_ID) ? Files.readString(BOOT_ID).strip() : "unknown";
-        var attributes = Files.readAttributes(folder, BasicFileAttributes.class);
+        var attributes = Files.readAttributes(directory, BasicFileAttributes.class);
         return boot + " " + attributes.fileKey();
     }
 }

@@ -14,7 +14,7 @@ public interface OperationListener {
  * @param shardBytes shard bytes written or read
  * @param durationNs time from the last request byte to the response, excluding the network
  */
-    void ended(
+    void onCompleted(
             ShardOperation operation,
             @Nullable ShardFailure failure,
             long shardBytes,

@@ -16,7 +16,7 @@ record RelayedListener(ShardServer server, RelayedEndpoint endpoint) implements 
     }
 
     @Override
-    public Optional<NodeEndpoint> reachedAt() {
+    public Optional<NodeEndpoint> advertisedEndpoint() {
         return endpoint.current();
     }
 

@@ -11,9 +11,9 @@ import java.util.Optional;
 
 /**
  * The shard server of a node that accepts direct connections.
- * @param at the listen address
+ * @param endpoint the listen address
  */
-record ServerListener(ShardServer server, NodeEndpoint at) implements ShardListener {
+record ServerListener(ShardServer server, NodeEndpoint endpoint) implements ShardListener {
     /**
  * Creates a direct listener, or a relayed one if the node has relays configured.
  */
@@ -41,8 +41,8 @@ record ServerListener(ShardServer server, NodeEndpoint at) implements ShardListe
     }
 
     @Override
-    public Optional<NodeEndpoint> reachedAt() {
-        return Optional.of(at);
+    public Optional<NodeEndpoint> advertisedEndpoint() {
+        return Optional.of(endpoint);
     }
 
     @Override

@@ -15,7 +15,7 @@ interface ShardListener extends AutoCloseable {
  */
     @FunctionalInterface
     interface Factory {
-        ShardListener over(ShardHandler handler) throws IOException;
+        ShardListener create(ShardHandler handler) throws IOException;
     }
 
     void start() throws IOException;
@@ -23,7 +23,7 @@ interface ShardListener extends AutoCloseable {
     /**
  * Returns the address at which clients reach the node, or empty while it is unreachable.
  */
-    Optional<NodeEndpoint> reachedAt();
+    Optional<NodeEndpoint> advertisedEndpoint();
 
     int requestsInFlight();
 

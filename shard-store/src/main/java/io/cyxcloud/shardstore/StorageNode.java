@@ -8,12 +8,12 @@ import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.shardstore.disk.EngineHealth;
 import io.cyxcloud.shardstore.disk.EngineReport;
 import io.cyxcloud.shardstore.disk.LatencyWindow;
-import io.cyxcloud.shardstore.disk.StorageFolderException;
-import io.cyxcloud.shardstore.kafka.EventLogFacts;
-import io.cyxcloud.shardstore.kafka.HeartbeatPulse;
-import io.cyxcloud.shardstore.kafka.Heartbeats;
+import io.cyxcloud.shardstore.disk.StorageDirectoryException;
+import io.cyxcloud.shardstore.kafka.EventLogShardSink;
+import io.cyxcloud.shardstore.kafka.HeartbeatSender;
+import io.cyxcloud.shardstore.kafka.HeartbeatSource;
 import io.cyxcloud.shardstore.kafka.NodeCommandFeed;
-import io.cyxcloud.shardstore.kafka.ShardFacts;
+import io.cyxcloud.shardstore.kafka.ShardEventSink;
 import io.cyxcloud.shardstore.protocol.NetThreads;
 import io.cyxcloud.shardstore.server.ServerStats;
 import java.io.IOException;
@@ -38,73 +38,73 @@ public final class StorageNode implements AutoCloseable {
     /**
  * A live duplicate is seen twice within this many heartbeat periods, even if the event log is briefly slow.
  */
-    private static final int SILENCE_BEATS = 4;
+    private static final int SILENT_HEARTBEAT_COUNT = 4;
 
     private final StorageNodeConfig config;
     private final InstantSource clock;
     private final NodeStart start;
     private final NodeDisks disks;
-    private final StoredShards shards;
+    private final DiskShardHandler shards;
     private final ShardListener listener;
-    private final OrderedDeletions deletions;
-    private final Closing opened;
-    private final CompletableFuture<String> refused = new CompletableFuture<>();
+    private final DeleteCommandExecutor deletions;
+    private final CloseStack resources;
+    private final CompletableFuture<String> duplicateDetected = new CompletableFuture<>();
 
     /**
- * Opens the data directories and starts serving. If a directory was moved or copied, or the machine rebooted, the node first waits {@link #SILENCE_BEATS} heartbeat periods to detect another process with its id.
+ * Opens the data directories and starts serving. If a directory was moved or copied, or the machine rebooted, the node first waits {@link #SILENT_HEARTBEAT_COUNT} heartbeat periods to detect another process with its id.
  * @param log not closed by the node; should have long timeouts, because no request waits for these events and they must not be lost
  * @param heartbeats not closed by the node
  * @param threads event loops shared by the nodes of a process; not closed by the node
  * @param listener receives completed operations
- * @throws StorageFolderException if a directory is in use, unreadable or owned by another node, or if the node is already running elsewhere
+ * @throws StorageDirectoryException if a directory is in use, unreadable or owned by another node, or if the node is already running elsewhere
  * @throws IOException if the TLS files cannot be read or the endpoint cannot be bound
  * @throws IllegalArgumentException if the certificate names another node
  */
     public static StorageNode start(
             StorageNodeConfig config,
             EventLog log,
-            Heartbeats heartbeats,
+            HeartbeatSource heartbeats,
             NetThreads threads,
             OperationListener listener)
             throws IOException {
         return start(
                 config,
-                new EventLogFacts(log),
+                new EventLogShardSink(log),
                 heartbeats,
                 InstantSource.system(),
                 handler ->
-                        ServerListener.of(config, new ObservedShards(handler, listener), threads));
+                        ServerListener.of(config, new InstrumentedShardHandler(handler, listener), threads));
     }
 
     static StorageNode start(
             StorageNodeConfig config,
-            ShardFacts facts,
-            Heartbeats heartbeats,
+            ShardEventSink eventSink,
+            HeartbeatSource heartbeats,
             InstantSource clock,
             ShardListener.Factory listener)
             throws IOException {
-        NodeDisks disks = NodeDisks.open(config, facts, clock);
-        Closing opened = new Closing();
-        opened.add(disks);
+        NodeDisks disks = NodeDisks.open(config, eventSink, clock);
+        CloseStack resources = new CloseStack();
+        resources.add(disks);
         try {
             NodeStart start = NodeStart.next(config.dataDirs(), clock.millis());
             List<Incarnation> self = Incarnation.of(config, start);
-            RivalWatch rivals = opened.add(new RivalWatch(config.id(), self, start, heartbeats));
-            if (start.isElsewhere()) {
-                rivals.awaitSilence(config.limits().heartbeatPeriod().multipliedBy(SILENCE_BEATS));
+            DuplicateNodeMonitor duplicates = resources.add(new DuplicateNodeMonitor(config.id(), self, start, heartbeats));
+            if (start.isRelocated()) {
+                duplicates.awaitSilence(config.limits().heartbeatPeriod().multipliedBy(SILENT_HEARTBEAT_COUNT));
             }
-            start.keep(config.dataDirs());
-            StoredShards shards =
-                    opened.add(new StoredShards(config.id(), disks, config.limits(), clock));
-            ShardListener serving = opened.add(listener.over(shards));
-            OrderedDeletions deletions = new OrderedDeletions(config.id(), disks, facts, clock);
+            start.persist(config.dataDirs());
+            DiskShardHandler shards =
+                    resources.add(new DiskShardHandler(config.id(), disks, config.limits(), clock));
+            ShardListener serving = resources.add(listener.create(shards));
+            DeleteCommandExecutor deletions = new DeleteCommandExecutor(config.id(), disks, eventSink, clock);
             StorageNode node =
                     new StorageNode(
-                            config, clock, start, disks, shards, serving, deletions, opened);
-            node.begin(facts, rivals);
+                            config, clock, start, disks, shards, serving, deletions, resources);
+            node.startServing(eventSink, duplicates);
             return node;
         } catch (IOException | RuntimeException e) {
-            opened.close();
+            resources.close();
             throw e;
         }
     }
@@ -114,10 +114,10 @@ public final class StorageNode implements AutoCloseable {
             InstantSource clock,
             NodeStart start,
             NodeDisks disks,
-            StoredShards shards,
+            DiskShardHandler shards,
             ShardListener listener,
-            OrderedDeletions deletions,
-            Closing opened) {
+            DeleteCommandExecutor deletions,
+            CloseStack resources) {
         this.config = config;
         this.clock = clock;
         this.start = start;
@@ -125,21 +125,21 @@ public final class StorageNode implements AutoCloseable {
         this.shards = shards;
         this.listener = listener;
         this.deletions = deletions;
-        this.opened = opened;
+        this.resources = resources;
     }
 
-    private void begin(ShardFacts facts, RivalWatch rivals) throws IOException {
+    private void startServing(ShardEventSink eventSink, DuplicateNodeMonitor duplicates) throws IOException {
         listener.start();
         disks.start();
-        HeartbeatPulse heartbeat =
-                opened.add(new HeartbeatPulse(config.id().value(), facts, this::beat));
+        HeartbeatSender heartbeat =
+                resources.add(new HeartbeatSender(config.id().value(), eventSink, this::buildHeartbeat));
         heartbeat.start(config.limits().heartbeatPeriod());
         var _ =
-                rivals.refusal()
-                        .thenAccept(why ->
+                duplicates.rejection()
+                        .thenAccept(reason ->
                                 Thread.ofPlatform()
                                         .name("refused-" + config.id())
-                                        .start(() -> refuse(why)));
+                                        .start(() -> stopAsDuplicate(reason)));
         LOG.info(
                 "node {} {} {}, {} of {} bytes used",
                 config.id(),
@@ -152,12 +152,12 @@ public final class StorageNode implements AutoCloseable {
     /**
  * Starts consuming this node's commands from the event log. Call at most once.
  */
-    public void obey(KafkaAccess kafka) {
-        var _ = opened.add(new NodeCommandFeed(kafka, config.id(), this::carryOut));
+    public void consumeCommands(KafkaAccess kafka) {
+        var _ = resources.add(new NodeCommandFeed(kafka, config.id(), this::execute));
     }
 
-    void carryOut(NodeCommand command) {
-        deletions.carryOut(command);
+    void execute(NodeCommand command) {
+        deletions.execute(command);
     }
 
     /**
@@ -177,8 +177,8 @@ public final class StorageNode implements AutoCloseable {
     /**
  * Returns the address at which clients reach the node, or empty while no relay has accepted it.
  */
-    public Optional<NodeEndpoint> reachedAt() {
-        return listener.reachedAt();
+    public Optional<NodeEndpoint> advertisedEndpoint() {
+        return listener.advertisedEndpoint();
     }
 
     public int requestsInFlight() {
@@ -188,27 +188,27 @@ public final class StorageNode implements AutoCloseable {
     /**
  * Returns a future that completes with an error message after the node has stopped because an older process has its id.
  */
-    public CompletableFuture<String> refused() {
-        return refused;
+    public CompletableFuture<String> duplicateDetected() {
+        return duplicateDetected;
     }
 
-    private void refuse(String why) {
-        LOG.error("{}", why);
+    private void stopAsDuplicate(String reason) {
+        LOG.error("{}", reason);
         close();
-        refused.complete(why);
+        duplicateDetected.complete(reason);
     }
 
     /**
  * Returns the next heartbeat, or empty while the node is unreachable so that membership treats it as down.
  */
-    private Optional<Heartbeat> beat(long sequence) {
-        return listener.reachedAt().map(at -> beat(sequence, at));
+    private Optional<Heartbeat> buildHeartbeat(long sequence) {
+        return listener.advertisedEndpoint().map(at -> buildHeartbeat(sequence, at));
     }
 
-    private Heartbeat beat(long sequence, NodeEndpoint at) {
+    private Heartbeat buildHeartbeat(long sequence, NodeEndpoint at) {
         EngineHealth health = disks.health();
         EngineReport report = disks.report();
-        LatencyWindow.Taken gatewayReads = shards.takeGatewayReads();
+        LatencyWindow.Snapshot gatewayReads = shards.takeGatewayReads();
         return new Heartbeat(
                 config.id(),
                 config.location(),
@@ -243,7 +243,7 @@ public final class StorageNode implements AutoCloseable {
  */
     @Override
     public void close() {
-        if (opened.close()) {
+        if (resources.close()) {
             LOG.info("node {} stopped", config.id());
         }
     }

@@ -20,10 +20,10 @@ public record StorageNodeLimits(
     private static final int MEBIBYTE = 1 << 20;
 
     public StorageNodeLimits {
-        positive("readThreads", readThreads);
-        positive("readQueueCountMax", readQueueCountMax);
-        positive("unpublishedCountMax", unpublishedCountMax);
-        positive("heartbeatPeriod in ms", heartbeatPeriod.toMillis());
+        requirePositive("readThreads", readThreads);
+        requirePositive("readQueueCountMax", readQueueCountMax);
+        requirePositive("unpublishedCountMax", unpublishedCountMax);
+        requirePositive("heartbeatPeriod in ms", heartbeatPeriod.toMillis());
     }
 
     /**
@@ -37,19 +37,19 @@ public record StorageNodeLimits(
     /**
  * Returns limits for a node that shares its process with many others: 32 MiB in flight and 1 read thread.
  */
-    public static StorageNodeLimits ofOneOfMany() {
+    public static StorageNodeLimits forSharedProcess() {
         ServerLimits server =
                 new ServerLimits(
                         256, 128, 256, 16 * MEBIBYTE, 32 * MEBIBYTE, 5_000, 10_000, 300_000, 50);
         return new StorageNodeLimits(server, 1, 256, 10_000, Duration.ofSeconds(1));
     }
 
-    public StorageNodeLimits with(Duration period) {
+    public StorageNodeLimits withHeartbeatPeriod(Duration period) {
         return new StorageNodeLimits(
                 server, readThreads, readQueueCountMax, unpublishedCountMax, period);
     }
 
-    private static void positive(String name, long value) {
+    private static void requirePositive(String name, long value) {
         if (value < 1) {
             throw new IllegalArgumentException(name + " " + value + ": expected at least 1");
         }

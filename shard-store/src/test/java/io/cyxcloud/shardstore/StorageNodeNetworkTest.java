@@ -48,7 +48,7 @@ final class StorageNodeNetworkTest {
     private static final ShardId SHARD =
             new ShardId(new ChunkId(new StreamId(new UUID(1, 2)), 0), 3);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private static NodeEndpoint freeEndpoint() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -57,15 +57,15 @@ final class StorageNodeNetworkTest {
     }
 
     @Test
-    void storesAndServesOverTheNetworkAndOverARestart() throws Exception {
-        TestAuthority authority = new TestAuthority(folder);
+    void storesAndServesShardsAcrossRestart() throws Exception {
+        TestAuthority authority = new TestAuthority(directory);
         NodeEndpoint at = freeEndpoint();
         StorageNodeConfig config =
                 StorageNodeConfig.of(
                         ID,
                         new NodeLocation("dc1", "r1"),
                         at,
-                        folder.resolve("n1"),
+                        directory.resolve("n1"),
                         1L << 40,
                         authority.issue("node", "n1"));
         byte[] bytes = new byte[430_000];
@@ -99,15 +99,15 @@ final class StorageNodeNetworkTest {
     }
 
     @Test
-    void listsVerifiesAndDeletesWhatLiesOnItsDisk() throws Exception {
-        TestAuthority authority = new TestAuthority(folder);
+    void listsVerifiesAndDeletesStoredShards() throws Exception {
+        TestAuthority authority = new TestAuthority(directory);
         NodeEndpoint at = freeEndpoint();
         StorageNodeConfig config =
                 StorageNodeConfig.of(
                         ID,
                         new NodeLocation("dc1", "r1"),
                         at,
-                        folder.resolve("n1"),
+                        directory.resolve("n1"),
                         1L << 40,
                         authority.issue("node", "n1"));
         List<ShardId> ids = new ArrayList<>();
@@ -135,7 +135,7 @@ final class StorageNodeNetworkTest {
             do {
                 page = repair.list(ID, at, range, 3).get(20, TimeUnit.SECONDS);
                 page.shards().forEach(entry -> listed.add(entry.id()));
-                range = range.behind(listed.getLast());
+                range = range.resumeAfter(listed.getLast());
             } while (page.more());
             assertThat(listed).isEqualTo(ids);
             ShardRange part = new ShardRange(Optional.of(ids.get(1)), Optional.of(ids.get(3)));
@@ -160,7 +160,7 @@ final class StorageNodeNetworkTest {
 
     private static StorageNode start(StorageNodeConfig config, NetThreads threads)
             throws IOException {
-        RecordedFacts log = new RecordedFacts();
+        InMemoryShardEventSink log = new InMemoryShardEventSink();
         return StorageNode.start(
                 config,
                 log,
@@ -174,8 +174,8 @@ final class StorageNodeNetworkTest {
         try {
             buffer = client.get(ID, at, SHARD, offset, lengthBytes).join();
         } catch (CompletionException e) {
-            if (e.getCause() instanceof ShardException refused) {
-                throw refused;
+            if (e.getCause() instanceof ShardException rejected) {
+                throw rejected;
             }
             throw e;
         }

@@ -20,10 +20,10 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.shardstore.disk.EngineConfig;
-import io.cyxcloud.shardstore.disk.StorageFolderException;
-import io.cyxcloud.shardstore.disk.UpkeepConfig;
+import io.cyxcloud.shardstore.disk.StorageDirectoryException;
+import io.cyxcloud.shardstore.disk.DiskMaintenanceConfig;
 import io.cyxcloud.shardstore.hash.Blake3;
-import io.cyxcloud.shardstore.kafka.Heartbeats;
+import io.cyxcloud.shardstore.kafka.HeartbeatSource;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import io.cyxcloud.shardstore.protocol.ShardException;
@@ -55,10 +55,10 @@ final class StorageNodeTest {
     private static final NodeId ID = new NodeId("dc1-r1-n1");
     private static final PeerIdentity GATEWAY = new PeerIdentity(PeerRole.GATEWAY, "g1");
     private static final Instant NOW = Instant.ofEpochMilli(1_700_000_000_000L);
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int UNPUBLISHED_MAX = 5;
-    private static final UpkeepConfig UPKEEP =
-            new UpkeepConfig(
+    private static final DiskMaintenanceConfig MAINTENANCE =
+            new DiskMaintenanceConfig(
                     50,
                     64L << 20,
                     Duration.ofDays(7),
@@ -69,21 +69,21 @@ final class StorageNodeTest {
     /**
  * A listener that does not use the network.
  */
-    private static final class Wire implements ShardListener {
+    private static final class FakeListener implements ShardListener {
         final ShardHandler handler;
-        volatile Optional<NodeEndpoint> reachedAt;
+        volatile Optional<NodeEndpoint> advertisedEndpoint;
 
-        Wire(ShardHandler handler, int port) {
+        FakeListener(ShardHandler handler, int port) {
             this.handler = handler;
-            this.reachedAt = Optional.of(new NodeEndpoint("127.0.0.1", port));
+            this.advertisedEndpoint = Optional.of(new NodeEndpoint("127.0.0.1", port));
         }
 
         @Override
         public void start() {}
 
         @Override
-        public Optional<NodeEndpoint> reachedAt() {
-            return reachedAt;
+        public Optional<NodeEndpoint> advertisedEndpoint() {
+            return advertisedEndpoint;
         }
 
         @Override
@@ -100,19 +100,19 @@ final class StorageNodeTest {
         public void close() {}
     }
 
-    @TempDir Path folder;
-    private final RecordedFacts facts = new RecordedFacts();
+    @TempDir Path directory;
+    private final InMemoryShardEventSink eventLog = new InMemoryShardEventSink();
 
     @SuppressWarnings("NullAway.Init")
-    private Wire wire;
+    private FakeListener listener;
 
     @SuppressWarnings("NullAway.Init")
     private StorageNode node;
 
-    private List<Path> folders = List.of();
+    private List<Path> directories = List.of();
 
-    private List<Path> folders() {
-        return folders.isEmpty() ? List.of(folder) : folders;
+    private List<Path> directories() {
+        return directories.isEmpty() ? List.of(directory) : directories;
     }
 
     private void start() throws IOException {
@@ -122,27 +122,27 @@ final class StorageNodeTest {
     private void start(NodeId id) throws IOException {
         node =
                 StorageNode.start(
-                        config(id, folders(), 7001),
-                        facts,
-                        facts,
+                        config(id, directories(), 7001),
+                        eventLog,
+                        eventLog,
                         () -> NOW,
-                        handler -> wire = new Wire(handler, 7001));
+                        handler -> listener = new FakeListener(handler, 7001));
     }
 
-    private StorageNodeConfig config(NodeId id, List<Path> folders, int port) {
-        return config(id, folders, port, List.of());
+    private StorageNodeConfig config(NodeId id, List<Path> directories, int port) {
+        return config(id, directories, port, List.of());
     }
 
     private StorageNodeConfig config(
-            NodeId id, List<Path> folders, int port, List<NodeEndpoint> relays) {
+            NodeId id, List<Path> directories, int port, List<NodeEndpoint> relays) {
         return new StorageNodeConfig(
                 id,
                 new NodeLocation("dc1", "r1"),
                 new NodeEndpoint("127.0.0.1", port),
                 relays,
-                folders,
-                new TlsFiles(folder, folder, folder),
-                EngineConfig.of(1L << 40, UPKEEP),
+                directories,
+                new TlsFiles(directory, directory, directory),
+                EngineConfig.of(1L << 40, MAINTENANCE),
                 new StorageNodeLimits(
                         ServerLimits.standard(), 1, 16, UNPUBLISHED_MAX, Duration.ofMillis(20)));
     }
@@ -174,12 +174,12 @@ final class StorageNodeTest {
     private void put(int number) {
         ByteBuf payload = Unpooled.directBuffer().writeBytes(bytes(number));
         Bytes hash = Blake3.hash(bytes(number));
-        wire.handler.put(GATEWAY, shard(number), payload, hash).join();
+        listener.handler.put(GATEWAY, shard(number), payload, hash).join();
     }
 
     private ShardFailure getFailure(int number) {
         try {
-            wire.handler.get(GATEWAY, shard(number), 0, 1).join().blocks().release();
+            listener.handler.get(GATEWAY, shard(number), 0, 1).join().blocks().release();
             throw new AssertionError("no failure");
         } catch (CompletionException e) {
             return failure(e);
@@ -187,8 +187,8 @@ final class StorageNodeTest {
     }
 
     private static ShardFailure failure(CompletionException e) {
-        if (e.getCause() instanceof ShardException refused) {
-            return refused.failure();
+        if (e.getCause() instanceof ShardException rejected) {
+            return rejected.failure();
         }
         throw e;
     }
@@ -200,54 +200,54 @@ final class StorageNodeTest {
         put(2);
         put(1);
 
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() ->
-                        assertThat(facts.events).containsExactly(storedEvent(1), storedEvent(2)));
-        assertThat(wire.handler.stat(GATEWAY, shard(1)).join().sizeBytes())
+                        assertThat(eventLog.events).containsExactly(storedEvent(1), storedEvent(2)));
+        assertThat(listener.handler.stat(GATEWAY, shard(1)).join().sizeBytes())
                 .isEqualTo(bytes(1).length);
     }
 
     @Test
-    void deletesAsItIsToldAndSaysSoOfEveryShard() throws IOException {
+    void deleteCommandEmitsEventForEveryShard() throws IOException {
         start();
         put(1);
         put(2);
         DeleteShards command = new DeleteShards(ID, List.of(shard(1), shard(3)), 5);
 
-        node.carryOut(command);
-        node.carryOut(command);
+        node.execute(command);
+        node.execute(command);
 
         assertThat(getFailure(1)).isEqualTo(ShardFailure.NOT_FOUND);
-        assertThat(wire.handler.stat(GATEWAY, shard(2)).join().sizeBytes()).isPositive();
-        await().atMost(PATIENCE)
+        assertThat(listener.handler.stat(GATEWAY, shard(2)).join().sizeBytes()).isPositive();
+        await().atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(
-                                        facts.events.stream()
+                                        eventLog.events.stream()
                                                 .filter(ShardDeleted.class::isInstance)
                                                 .map(ShardEvent::shard))
                                 .containsExactlyInAnyOrder(shard(1), shard(1), shard(3), shard(3)));
     }
 
     @Test
-    void answersWithoutTheEventLogAndCatchesUp() throws IOException {
+    void acknowledgesPutsDuringLogOutageAndCatchesUp() throws IOException {
         start();
-        facts.away = true;
+        eventLog.unavailable = true;
         put(1);
         put(2);
-        assertThat(facts.events).isEmpty();
+        assertThat(eventLog.events).isEmpty();
 
-        facts.away = false;
+        eventLog.unavailable = false;
 
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() ->
-                        assertThat(facts.events)
+                        assertThat(eventLog.events)
                                 .containsExactlyInAnyOrder(storedEvent(1), storedEvent(2)));
     }
 
     @Test
     void isBusyWhenTooMuchIsUnpublished() throws IOException {
         start();
-        facts.away = true;
+        eventLog.unavailable = true;
         for (int number = 0; number < UNPUBLISHED_MAX; number++) {
             put(number);
         }
@@ -257,38 +257,38 @@ final class StorageNodeTest {
                         CompletionException.class,
                         e -> assertThat(failure(e)).isEqualTo(ShardFailure.BUSY));
 
-        facts.away = false;
-        await().atMost(PATIENCE)
+        eventLog.unavailable = false;
+        await().atMost(TIMEOUT)
                 .ignoreExceptions()
                 .untilAsserted(() -> {
                     put(UNPUBLISHED_MAX);
-                    assertThat(facts.events).contains(storedEvent(UNPUBLISHED_MAX));
+                    assertThat(eventLog.events).contains(storedEvent(UNPUBLISHED_MAX));
                 });
     }
 
     @Test
-    void publishesAfterARestartWhatItCouldNotBefore() throws IOException {
+    void publishesPendingEventsAfterRestart() throws IOException {
         start();
         put(1);
-        await().atMost(PATIENCE).until(() -> facts.events.size() == 1);
-        facts.away = true;
+        await().atMost(TIMEOUT).until(() -> eventLog.events.size() == 1);
+        eventLog.unavailable = true;
         put(2);
         put(3);
         node.close();
-        assertThat(facts.events).hasSize(1);
+        assertThat(eventLog.events).hasSize(1);
 
-        facts.away = false;
+        eventLog.unavailable = false;
         start();
 
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(
-                        () -> assertThat(facts.events).contains(storedEvent(2), storedEvent(3)));
+                        () -> assertThat(eventLog.events).contains(storedEvent(2), storedEvent(3)));
         node.close();
-        facts.events.clear();
+        eventLog.events.clear();
         start();
         put(4);
-        await().atMost(PATIENCE).until(() -> facts.events.contains(storedEvent(4)));
-        assertThat(facts.events).containsExactly(storedEvent(4));
+        await().atMost(TIMEOUT).until(() -> eventLog.events.contains(storedEvent(4)));
+        assertThat(eventLog.events).containsExactly(storedEvent(4));
     }
 
     @Test
@@ -299,9 +299,9 @@ final class StorageNodeTest {
         put(1);
 
         ShardEvent missing = new ShardMissing(shard(9), ID, GATEWAY.toString(), NOW.toEpochMilli());
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() ->
-                        assertThat(facts.events)
+                        assertThat(eventLog.events)
                                 .containsExactlyInAnyOrder(missing, storedEvent(1)));
     }
 
@@ -309,28 +309,28 @@ final class StorageNodeTest {
     void reportsACorruptShard() throws IOException {
         start();
         put(1);
-        Path segment = folder.resolve("segments").resolve("segment-0000000000.seg");
+        Path segment = directory.resolve("segments").resolve("segment-0000000000.seg");
         byte[] content = Files.readAllBytes(segment);
         content[500] ^= 1;
         Files.write(segment, content);
 
         assertThat(getFailure(1)).isEqualTo(ShardFailure.CORRUPT);
 
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() ->
-                        facts.events.stream()
+                        eventLog.events.stream()
                                 .anyMatch(e ->
                                         e instanceof ShardCorrupt corrupt
                                                 && corrupt.shard().equals(shard(1))));
     }
 
     @Test
-    void beats() throws IOException {
+    void sendsHeartbeats() throws IOException {
         start();
-        await().atMost(PATIENCE).until(() -> facts.heartbeats.size() >= 3);
+        await().atMost(TIMEOUT).until(() -> eventLog.heartbeats.size() >= 3);
         node.close();
 
-        List<Heartbeat> beats = List.copyOf(facts.heartbeats);
+        List<Heartbeat> beats = List.copyOf(eventLog.heartbeats);
         assertThat(beats).extracting(Heartbeat::sequence).startsWith(1L, 2L, 3L);
         Heartbeat first = beats.getFirst();
         assertThat(first.node()).isEqualTo(ID);
@@ -341,60 +341,60 @@ final class StorageNodeTest {
     }
 
     @Test
-    void whomNobodyReachesIsSilentUntilARelayTakesIt() throws IOException {
+    void sendsNoHeartbeatsUntilRelayAcceptsIt() throws IOException {
         List<NodeEndpoint> relays =
                 List.of(new NodeEndpoint("relay1", 7201), new NodeEndpoint("relay2", 7201));
         node =
                 StorageNode.start(
-                        config(ID, folders(), 7001, relays),
-                        facts,
-                        facts,
+                        config(ID, directories(), 7001, relays),
+                        eventLog,
+                        eventLog,
                         () -> NOW,
                         handler -> {
-                            wire = new Wire(handler, 7001);
-                            wire.reachedAt = Optional.empty();
-                            return wire;
+                            listener = new FakeListener(handler, 7001);
+                            listener.advertisedEndpoint = Optional.empty();
+                            return listener;
                         });
         put(1);
-        await().atMost(PATIENCE).until(() -> !facts.events.isEmpty());
-        assertThat(facts.heartbeats).isEmpty();
+        await().atMost(TIMEOUT).until(() -> !eventLog.events.isEmpty());
+        assertThat(eventLog.heartbeats).isEmpty();
         for (NodeEndpoint relay : relays) {
-            wire.reachedAt = Optional.of(relay);
-            await().atMost(PATIENCE)
+            listener.advertisedEndpoint = Optional.of(relay);
+            await().atMost(TIMEOUT)
                     .until(() ->
-                            facts.heartbeats.stream()
+                            eventLog.heartbeats.stream()
                                             .filter(beat -> beat.endpoint().equals(relay))
                                             .count()
                                     > 2);
         }
-        assertThat(node.refused()).as("the node does not detect itself as a duplicate").isNotDone();
-        assertThat(facts.heartbeats)
+        assertThat(node.duplicateDetected()).as("the node does not detect itself as a duplicate").isNotDone();
+        assertThat(eventLog.heartbeats)
                 .extracting(Heartbeat::sequence)
                 .startsWith(1L, 2L, 3L)
                 .isSorted();
     }
 
     @Test
-    void aFolderBelongsToOneNode() throws IOException {
+    void aDirectoryBelongsToOneNode() throws IOException {
         start();
         assertThatThrownBy(this::start)
-                .isInstanceOf(StorageFolderException.class)
+                .isInstanceOf(StorageDirectoryException.class)
                 .hasMessageContaining("in use");
         node.close();
 
         assertThatThrownBy(() -> start(new NodeId("other")))
-                .isInstanceOf(StorageFolderException.class)
-                .hasMessage("directory " + folder + " belongs to node 'dc1-r1-n1', not to other");
+                .isInstanceOf(StorageDirectoryException.class)
+                .hasMessage("directory " + directory + " belongs to node 'dc1-r1-n1', not to other");
     }
 
     private void startOnThreeDisks() throws IOException {
-        folders = List.of(folder.resolve("a"), folder.resolve("b"), folder.resolve("c"));
+        directories = List.of(directory.resolve("a"), directory.resolve("b"), directory.resolve("c"));
         start();
     }
 
-    private boolean isThere(int number) {
+    private boolean isStored(int number) {
         try {
-            return wire.handler.stat(GATEWAY, shard(number)).join().sizeBytes() > 0;
+            return listener.handler.stat(GATEWAY, shard(number)).join().sizeBytes() > 0;
         } catch (CompletionException e) {
             assertThat(failure(e)).isEqualTo(ShardFailure.NOT_FOUND);
             return false;
@@ -407,8 +407,8 @@ final class StorageNodeTest {
         for (int number = 0; number < 4; number++) {
             put(number);
         }
-        await().atMost(PATIENCE).until(() -> facts.events.size() == 4);
-        putPatiently(4, 24);
+        await().atMost(TIMEOUT).until(() -> eventLog.events.size() == 4);
+        putWithRetries(4, 24);
 
         assertThat(node.disks().engines()).hasSize(3);
         assertThat(node.disks().engines()).allMatch(engine -> engine.usedBytes() > 0);
@@ -426,17 +426,17 @@ final class StorageNodeTest {
         put(7);
         assertThat(node.disks().usedBytes()).isEqualTo(used);
         node.disks().delete(shard(7)).join();
-        assertThat(isThere(7)).isFalse();
-        await().atMost(PATIENCE)
+        assertThat(isStored(7)).isFalse();
+        await().atMost(TIMEOUT)
                 .until(() ->
-                        facts.events.contains(
+                        eventLog.events.contains(
                                 new ShardEvent.ShardDeleted(shard(7), ID, NOW.toEpochMilli())));
     }
 
-    private void putPatiently(int from, int to) {
+    private void putWithRetries(int from, int to) {
         for (int number = from; number < to; number++) {
             int next = number;
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .pollInterval(Duration.ofMillis(5))
                     .ignoreExceptions()
                     .until(() -> {
@@ -447,152 +447,152 @@ final class StorageNodeTest {
     }
 
     private void awaitMissing(int number) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() ->
-                        facts.events.stream()
+                        eventLog.events.stream()
                                 .anyMatch(e ->
                                         e instanceof ShardMissing missing
                                                 && missing.shard().equals(shard(number))));
     }
 
     @Test
-    void aDiskThatDiesWhileTheNodeRunsIsMissed() throws IOException {
+    void reportsShardsOfDiskLostAtRuntime() throws IOException {
         startOnThreeDisks();
-        putPatiently(0, 40);
+        putWithRetries(0, 40);
         List<Integer> held = new ArrayList<>();
         node.disks().engines().getFirst().forEach((id, stat) -> held.add(id.chunk().index()));
-        await().atMost(PATIENCE).until(() -> facts.events.size() == 40);
+        await().atMost(TIMEOUT).until(() -> eventLog.events.size() == 40);
 
-        Path dead = folders.getFirst().resolve("segments");
+        Path dead = directories.getFirst().resolve("segments");
         Files.move(dead, dead.resolveSibling("gone"));
 
         held.forEach(this::awaitMissing);
         for (int number = 0; number < 40; number++) {
-            assertThat(isThere(number)).isEqualTo(!held.contains(number));
+            assertThat(isStored(number)).isEqualTo(!held.contains(number));
         }
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() ->
-                        facts.heartbeats.getLast().degradedReason().contains("disk lost")
-                                && facts.heartbeats.getLast().failedReason().isEmpty());
+                        eventLog.heartbeats.getLast().degradedReason().contains("disk lost")
+                                && eventLog.heartbeats.getLast().failedReason().isEmpty());
         // The remaining disks accept the lost shards and new ones.
-        putPatiently(0, 50);
+        putWithRetries(0, 50);
         for (int number = 0; number < 50; number++) {
-            assertThat(isThere(number)).isTrue();
+            assertThat(isStored(number)).isTrue();
         }
         node.close();
-        assertThat(facts.events.stream().filter(e -> e instanceof ShardMissing))
+        assertThat(eventLog.events.stream().filter(e -> e instanceof ShardMissing))
                 .hasSameSizeAs(held);
 
         Files.writeString(dead, "not a directory");
-        facts.events.clear();
+        eventLog.events.clear();
         start();
         held.forEach(this::awaitMissing);
     }
 
     @Test
-    void theOnlyDiskOfANodeIsMissedToo() throws IOException {
+    void reportsShardsWhenOnlyDiskIsLost() throws IOException {
         start();
-        putPatiently(0, 4);
-        Path dead = folder.resolve("segments");
+        putWithRetries(0, 4);
+        Path dead = directory.resolve("segments");
         Files.move(dead, dead.resolveSibling("gone"));
 
         IntStream.range(0, 4).forEach(this::awaitMissing);
-        await().atMost(PATIENCE)
-                .until(() -> facts.heartbeats.getLast().failedReason().contains("disk lost"));
+        await().atMost(TIMEOUT)
+                .until(() -> eventLog.heartbeats.getLast().failedReason().contains("disk lost"));
     }
 
     @Test
-    void aLostDiskTakesOnlyItsOwnShards() throws IOException {
+    void lostDiskAffectsOnlyItsOwnShards() throws IOException {
         startOnThreeDisks();
-        putPatiently(0, 16);
+        putWithRetries(0, 16);
         List<Integer> held = new ArrayList<>();
         node.disks().engines().get(1).forEach((id, stat) -> held.add(id.chunk().index()));
         node.close();
-        Path lost = folders.get(1).resolve("segments");
+        Path lost = directories.get(1).resolve("segments");
         Files.move(lost, lost.resolveSibling("gone"));
         Files.writeString(lost, "not a directory");
-        facts.heartbeats.clear();
+        eventLog.heartbeats.clear();
 
         start();
 
         for (int number = 0; number < 16; number++) {
-            assertThat(isThere(number)).isEqualTo(!held.contains(number));
+            assertThat(isStored(number)).isEqualTo(!held.contains(number));
         }
-        await().atMost(PATIENCE).until(() -> !facts.heartbeats.isEmpty());
-        assertThat(facts.heartbeats.getFirst().degradedReason()).contains(folders.get(1) + "");
+        await().atMost(TIMEOUT).until(() -> !eventLog.heartbeats.isEmpty());
+        assertThat(eventLog.heartbeats.getFirst().degradedReason()).contains(directories.get(1) + "");
         held.forEach(this::awaitMissing);
     }
 
     @Test
-    void aCopyOfARunningNodesFolderDoesNotServe() throws IOException {
+    void rejectsCopyOfRunningNodesDirectory() throws IOException {
         start();
         put(1);
-        Path copy = Files.createDirectory(folder.resolve("copy"));
+        Path copy = Files.createDirectory(directory.resolve("copy"));
         for (String file : List.of("node-id", "node-start")) {
-            Files.copy(folder.resolve(file), copy.resolve(file));
+            Files.copy(directory.resolve(file), copy.resolve(file));
         }
-        Incarnation first = Incarnation.of(facts.heartbeats.getFirst());
-        Heartbeats beating =
+        Incarnation first = Incarnation.of(eventLog.heartbeats.getFirst());
+        HeartbeatSource beating =
                 (id, sink) -> {
-                    sink.accept(RivalsTest.beat(first, 100));
-                    sink.accept(RivalsTest.beat(first, 101));
+                    sink.accept(DuplicateNodeDetectorTest.heartbeat(first, 100));
+                    sink.accept(DuplicateNodeDetectorTest.heartbeat(first, 101));
                     return () -> {};
                 };
 
         assertThatThrownBy(() ->
                         StorageNode.start(
                                 config(ID, List.of(copy), 7002),
-                                facts,
+                                eventLog,
                                 beating,
                                 () -> NOW,
-                                handler -> new Wire(handler, 7002)))
-                .isInstanceOf(StorageFolderException.class)
+                                handler -> new FakeListener(handler, 7002)))
+                .isInstanceOf(StorageDirectoryException.class)
                 .hasMessageStartingWith("node dc1-r1-n1 is already running at 127.0.0.1:7001");
-        assertThat(isThere(1)).isTrue();
+        assertThat(isStored(1)).isTrue();
 
         // The copy can be used once the original process has stopped.
         node.close();
         StorageNode.start(
                         config(ID, List.of(copy), 7002),
-                        facts,
-                        facts,
+                        eventLog,
+                        eventLog,
                         () -> NOW,
-                        handler -> new Wire(handler, 7002))
+                        handler -> new FakeListener(handler, 7002))
                 .close();
     }
 
     @Test
-    void ofTwoProcessesOfOneNodeTheLaterStops() throws Exception {
+    void laterDuplicateProcessStops() throws Exception {
         start();
-        await().atMost(PATIENCE).until(() -> !facts.heartbeats.isEmpty());
+        await().atMost(TIMEOUT).until(() -> !eventLog.heartbeats.isEmpty());
         StorageNode second =
                 StorageNode.start(
-                        config(ID, List.of(folder.resolve("second")), 7002),
-                        facts,
-                        facts,
+                        config(ID, List.of(directory.resolve("second")), 7002),
+                        eventLog,
+                        eventLog,
                         () -> NOW.plusMillis(1),
-                        handler -> new Wire(handler, 7002));
+                        handler -> new FakeListener(handler, 7002));
 
-        assertThat(second.refused().get(10, TimeUnit.SECONDS)).contains("127.0.0.1:7001");
+        assertThat(second.duplicateDetected().get(10, TimeUnit.SECONDS)).contains("127.0.0.1:7001");
 
-        int beats = facts.heartbeats.size();
-        await().atMost(PATIENCE).until(() -> facts.heartbeats.size() > beats + 2);
-        assertThat(facts.heartbeats.getLast().endpoint().port()).isEqualTo(7001);
-        assertThat(node.refused()).isNotDone();
+        int beats = eventLog.heartbeats.size();
+        await().atMost(TIMEOUT).until(() -> eventLog.heartbeats.size() > beats + 2);
+        assertThat(eventLog.heartbeats.getLast().endpoint().port()).isEqualTo(7001);
+        assertThat(node.duplicateDetected()).isNotDone();
         put(1);
     }
 
     @Test
-    void oneDiskTwiceIsRefused() throws IOException {
+    void rejectsDuplicateDiskId() throws IOException {
         startOnThreeDisks();
         node.close();
         Files.copy(
-                folders.get(0).resolve("node-id"),
-                folders.get(1).resolve("node-id"),
+                directories.get(0).resolve("node-id"),
+                directories.get(1).resolve("node-id"),
                 StandardCopyOption.REPLACE_EXISTING);
 
         assertThatThrownBy(this::start)
-                .isInstanceOf(StorageFolderException.class)
+                .isInstanceOf(StorageDirectoryException.class)
                 .hasMessageContaining("are copies of one disk");
     }
 }

@@ -5,7 +5,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.contract.AbstractBondedFSContract;
 import org.apache.hadoop.fs.contract.ContractOptions;
 
-/** What S3A promises, with a bucket at CYX_ENDPOINT. Credentials are found as by AWS's clients. */
+/** The S3A contract for a bucket at CYX_ENDPOINT. Uses the standard AWS credential lookup. */
 final class S3aContract extends AbstractBondedFSContract {
     private static final String SCHEME = "s3a";
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Hadoop's contract of file systems, kept by S3A through the gateway. */
+/** Runs Hadoop's file system contract tests with S3A against the gateway. */
 class S3aContractTest {
     @Nested
     class BulkDelete extends AbstractContractBulkDeleteTest {
@@ -32,12 +32,12 @@ class S3aContractTest {
 
         @Override
         @Test
-        @Disabled("S3A deletes the marker of a folder, not the folder")
+        @Disabled("S3A deletes the directory marker, not the directory")
         public void testBulkDeleteParentDirectoryWithDirectories() {}
 
         @Override
         @Test
-        @Disabled("S3A deletes the marker of a folder, not the folder")
+        @Disabled("S3A deletes the directory marker, not the directory")
         public void testBulkDeleteParentDirectoryWithFiles() {}
 
         @Override
@@ -119,12 +119,12 @@ class S3aContractTest {
     class Rename extends AbstractContractRenameTest {
         @Override
         @Test
-        @Disabled("S3A does not look whether a parent is a file")
+        @Disabled("S3A does not check whether a parent is a file")
         public void testRenameFileUnderFileSubdir() {}
 
         @Override
         @Test
-        @Disabled("S3A refuses it")
+        @Disabled("S3A rejects this operation")
         public void testRenameDirIntoExistingDir() {}
 
         @Override
@@ -137,7 +137,7 @@ class S3aContractTest {
     class RootDirectory extends AbstractContractRootDirectoryTest {
         @Override
         @Test
-        @Disabled("S3A answers false, without an exception")
+        @Disabled("S3A returns false instead of throwing")
         public void testRmNonEmptyRootDirNonRecursive() {}
 
         @Override
@@ -176,7 +176,7 @@ class S3aContractTest {
 
         private boolean aborted;
 
-        /** As at S3, who completes an upload twice is answered twice, and who aborts it is not. */
+        /** As on S3, completing an upload twice succeeds, but aborting it twice fails. */
         @Override
         protected boolean finalizeConsumesUploadIdImmediately() {
             return aborted;
@@ -191,7 +191,7 @@ class S3aContractTest {
 
         @Override
         @Test
-        @Disabled("S3 has no folders that could be in the way")
+        @Disabled("S3 has no directories that could conflict")
         public void testDirectoryInTheWay() {}
 
         @Override

@@ -12,7 +12,7 @@ package io.cyxcloud.events.access;
  * @param target path and query as sent, without signatures, truncated to 1,024 characters
  * @param status HTTP status of the response
  * @param errorCode S3 error code
- * @param cutOff whether the client received only part of the response
+ * @param responseIncomplete whether the client received only part of the response
  * @param bytesIn request body bytes read
  * @param bytesOut response body bytes
  * @param requester owner id of the signer
@@ -32,7 +32,7 @@ public record AccessRecord(
         String target,
         int status,
         String errorCode,
-        boolean cutOff,
+        boolean responseIncomplete,
         long bytesIn,
         long bytesOut,
         String requester,

@@ -63,7 +63,7 @@ public sealed interface BucketCommand {
     /**
  * A command that changes the settings of a bucket that the sender has looked up.
  */
-    sealed interface OfBucket extends BucketCommand {
+    sealed interface ForExistingBucket extends BucketCommand {
         /**
  * Returns the id of the target bucket, so that the command cannot affect a bucket re-created under the same name. Older software sends null, which matches any bucket with that name.
  */
@@ -91,7 +91,7 @@ public sealed interface BucketCommand {
     /**
  * Sets or removes a bucket configuration document.
  * @param document the new document; null to remove it
- * @param after the command is rejected unless this was the last command to change the bucket; null for no condition
+ * @param expectedLastCommand the command is rejected unless this was the last command to change the bucket; null for no condition
  */
     record ConfigureBucket(
             CommandId commandId,
@@ -100,8 +100,8 @@ public sealed interface BucketCommand {
             @Nullable Bytes document,
             long atMs,
             @Nullable BucketId bucket,
-            @Nullable CommandId after)
-            implements OfBucket {
+            @Nullable CommandId expectedLastCommand)
+            implements ForExistingBucket {
         /**
  * Creates an unconditional command.
  */
@@ -125,7 +125,7 @@ public sealed interface BucketCommand {
             BucketVersioning versioning,
             long atMs,
             @Nullable BucketId bucket)
-            implements OfBucket {}
+            implements ForExistingBucket {}
 
     /**
  * Permanently enables object lock and sets the default retention. Requires versioning.
@@ -136,7 +136,7 @@ public sealed interface BucketCommand {
             @Nullable DefaultRetention defaultRetention,
             long atMs,
             @Nullable BucketId bucket)
-            implements OfBucket {}
+            implements ForExistingBucket {}
 
     /**
  * Confirms that every object partition has applied this revision of the bucket rules.

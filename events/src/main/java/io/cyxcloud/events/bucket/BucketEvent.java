@@ -20,7 +20,7 @@ public sealed interface BucketEvent {
             boolean objectLock)
             implements BucketEvent {}
 
-    record BucketDeletionBegun(
+    record BucketDeletionStarted(
             CommandId commandId, String name, BucketId bucket, DeletionId deletion, long atMs)
             implements BucketEvent {}
 

@@ -26,7 +26,7 @@ public record DefaultRetention(LockMode mode, int days, int years) {
     /**
  * Returns the retention of a version written at the given time, Unix ms.
  */
-    public Retention from(long atMs) {
+    public Retention startingAt(long atMs) {
         return new Retention(
                 mode,
                 Instant.ofEpochMilli(atMs)

@@ -33,9 +33,9 @@ public record LifecycleFilter(
     /**
  * Returns whether an object matches. A delete marker has no tags and size 0.
  */
-    public boolean matches(String key, Map<String, String> ofObject, long sizeBytes) {
+    public boolean matches(String key, Map<String, String> objectTags, long sizeBytes) {
         return matches(key)
-                && ofObject.entrySet().containsAll(tags.entrySet())
+                && objectTags.entrySet().containsAll(tags.entrySet())
                 && (sizeAboveBytes == null || sizeBytes > sizeAboveBytes)
                 && (sizeBelowBytes == null || sizeBytes < sizeBelowBytes);
     }

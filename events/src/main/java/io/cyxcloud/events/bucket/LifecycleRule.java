@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * A lifecycle rule: when the objects and uploads that match a filter expire.
  * @param id rule id, unique within the bucket
  * @param enabled whether the rule is in effect
- * @param ownPrefix whether the rule uses S3's legacy form, with a prefix instead of a filter
+ * @param legacyPrefix whether the rule uses S3's legacy form, with a prefix instead of a filter
  * @param expiration when current versions expire; null for never
  * @param noncurrentDays days after which a noncurrent version expires; 0 for never
  * @param newerNoncurrent number of newest noncurrent versions to keep regardless of age
@@ -16,7 +16,7 @@ public record LifecycleRule(
         String id,
         boolean enabled,
         LifecycleFilter filter,
-        boolean ownPrefix,
+        boolean legacyPrefix,
         @Nullable Expiration expiration,
         int noncurrentDays,
         int newerNoncurrent,
@@ -45,7 +45,7 @@ public record LifecycleRule(
  * Objects never expire, but a delete marker is removed once it is the only version of its key. The other two kinds of expiration also remove such markers.
  * @param removed false if the rule explicitly keeps the markers
  */
-    public record LoneMarkers(boolean removed) implements Expiration {}
+    public record ExpiredDeleteMarkers(boolean removed) implements Expiration {}
 
     public LifecycleRule {
         if (noncurrentDays < 0 || newerNoncurrent < 0 || abortDays < 0) {

@@ -30,7 +30,7 @@ public enum Crc {
         if (secondLengthBytes < 0) {
             throw new IllegalArgumentException("negative length: " + secondLengthBytes + " bytes");
         }
-        return times(first, shift(secondLengthBytes)) ^ second;
+        return multiply(first, shift(secondLengthBytes)) ^ second;
     }
 
     /**
@@ -39,11 +39,11 @@ public enum Crc {
     private long shift(long lengthBytes) {
         long power = 1L << (bits - 1 - Byte.SIZE); // x^8
         long product = 1L << (bits - 1); // 1
-        for (long left = lengthBytes; left > 0; left >>>= 1) {
-            if ((left & 1) == 1) {
-                product = times(product, power);
+        for (long remaining = lengthBytes; remaining > 0; remaining >>>= 1) {
+            if ((remaining & 1) == 1) {
+                product = multiply(product, power);
             }
-            power = times(power, power);
+            power = multiply(power, power);
         }
         return product;
     }
@@ -51,7 +51,7 @@ public enum Crc {
     /**
  * Multiplies two polynomials modulo the CRC polynomial.
  */
-    private long times(long a, long b) {
+    private long multiply(long a, long b) {
         long product = 0;
         long shifted = b;
         for (int bit = bits - 1; bit >= 0; bit--) {

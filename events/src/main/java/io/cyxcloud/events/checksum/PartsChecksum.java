@@ -40,7 +40,7 @@ public final class PartsChecksum {
     /**
  * Concatenates the part checksums. The result is empty if a part has no checksum of the upload's algorithm.
  */
-    public static Bytes each(UploadChecksum rule, List<UploadPart> parts) {
+    public static Bytes concatenate(UploadChecksum rule, List<UploadPart> parts) {
         List<byte[]> values = values(rule, parts);
         ByteBuffer all = ByteBuffer.allocate(values.stream().mapToInt(v -> v.length).sum());
         values.forEach(all::put);

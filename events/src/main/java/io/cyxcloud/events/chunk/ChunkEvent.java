@@ -23,11 +23,11 @@ public sealed interface ChunkEvent {
     /**
  * The chunk is missing shards: they were lost, their nodes failed, or they were not acknowledged in time. Emitted again whenever the numbers change.
  * @param missing indexes of the missing shards; empty if those are back and the rest were never acknowledged
- * @param leftCount number of available shards
- * @param survey the chunk layout that repair needs; null in records from older software
+ * @param availableCount number of available shards
+ * @param layout the chunk layout that repair needs; null in records from older software
  */
     record ChunkDegraded(
-            ChunkId chunk, List<Integer> missing, int leftCount, @Nullable ChunkSurvey survey)
+            ChunkId chunk, List<Integer> missing, int availableCount, @Nullable ChunkLayout layout)
             implements ChunkEvent {
         public ChunkDegraded {
             missing = List.copyOf(missing);
@@ -36,34 +36,34 @@ public sealed interface ChunkEvent {
         /**
  * Creates the event without a layout.
  */
-        public ChunkDegraded(ChunkId chunk, List<Integer> missing, int leftCount) {
-            this(chunk, missing, leftCount, null);
+        public ChunkDegraded(ChunkId chunk, List<Integer> missing, int availableCount) {
+            this(chunk, missing, availableCount, null);
         }
 
         /**
  * Returns a copy without the layout, for consumers that need only the counts.
  */
-        public ChunkDegraded withoutSurvey() {
-            return new ChunkDegraded(chunk, missing, leftCount);
+        public ChunkDegraded withoutLayout() {
+            return new ChunkDegraded(chunk, missing, availableCount);
         }
     }
 
     /**
  * Some available shards must be copied elsewhere, because they exist only on draining nodes or on the source node of a move. Emitted whenever the set changes, including to empty. It is repeated after each ChunkComplete and ChunkDegraded, which otherwise reset the set to empty.
- * @param leaving indexes of the shards to copy, ascending
- * @param leftCount number of available shards, including those to copy
+ * @param draining indexes of the shards to copy, ascending
+ * @param availableCount number of available shards, including those to copy
  */
-    record ShardsLeaving(ChunkId chunk, List<Integer> leaving, int leftCount, ChunkSurvey survey)
+    record ShardsDraining(ChunkId chunk, List<Integer> draining, int availableCount, ChunkLayout layout)
             implements ChunkEvent {
-        public ShardsLeaving {
-            leaving = List.copyOf(leaving);
+        public ShardsDraining {
+            draining = List.copyOf(draining);
         }
     }
 
     /**
  * The available shards are not enough to decode the chunk. Accompanies each ChunkDegraded for which this is true.
  */
-    record ChunkLost(ChunkId chunk, int leftCount) implements ChunkEvent {}
+    record ChunkLost(ChunkId chunk, int availableCount) implements ChunkEvent {}
 
     /**
  * Alarm: the object is committed, but the log does not show a write quorum for this chunk within the time allowed.

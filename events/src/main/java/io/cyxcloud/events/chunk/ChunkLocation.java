@@ -42,7 +42,7 @@ public record ChunkLocation(
     /**
  * Returns the placement rules that apply to the chunk.
  */
-    public StorageClass rules() {
+    public StorageClass placementRules() {
         return StorageClass.of(storageClass, scheme, datacenters);
     }
 }

@@ -126,9 +126,9 @@ public sealed interface PlacementEvent {
  * A shard should move to another node, to balance usage or to fix a placement rule violation. The source copy is deleted only after the shard is copied. A later request for the same chunk supersedes this one.
  * @param reason human-readable reason for the move
  */
-    record ShardMoveOrdered(ShardId shard, NodeId from, NodeId to, String reason, long atMs)
+    record ShardMoveRequested(ShardId shard, NodeId from, NodeId to, String reason, long atMs)
             implements PlacementEvent {
-        public ShardMoveOrdered {
+        public ShardMoveRequested {
             if (from.equals(to)) {
                 throw new IllegalArgumentException("cannot move " + shard + " from " + from + " to itself");
             }

@@ -12,7 +12,7 @@ public sealed interface StreamEvent {
     /**
  * An event about a single stream.
  */
-    sealed interface OfStream extends StreamEvent {
+    sealed interface ForStream extends StreamEvent {
         StreamId stream();
 
         /**
@@ -37,7 +37,7 @@ public sealed interface StreamEvent {
  */
     record StreamReferenced(
             StreamId stream, OwnerId owner, int chunkCount, int partition, long offset, long atMs)
-            implements OfStream {}
+            implements ForStream {}
 
     /**
  * An owner released its reference to the stream, after an overwrite, a delete, an abort or a part replacement.
@@ -45,7 +45,7 @@ public sealed interface StreamEvent {
  */
     record StreamReleased(
             StreamId stream, OwnerId owner, int partition, long offset, long atMs, boolean erased)
-            implements OfStream {
+            implements ForStream {
         /**
  * Creates a release that leaves the stream readable by point-in-time reads.
  */
@@ -59,20 +59,20 @@ public sealed interface StreamEvent {
  * The watermark of an object partition, broadcast to every chunk partition. All commands with a log time before the watermark are folded, and their references precede this record.
  * @param partition the object partition that emitted the watermark
  * @param partitionCount number of object partitions
- * @param upToMs the watermark, Unix ms; commands folded later have this time or a later one
+ * @param watermarkMs the watermark, Unix ms; commands folded later have this time or a later one
  * @param offset offset of the last command that the checksum covers; -1 if there is no checksum
  * @param checksum sum of the hashes of all references and releases that the commands up to {@code offset} imply for the receiving chunk partition
  */
-    record ObjectsFolded(int partition, int partitionCount, long upToMs, long offset, long checksum)
+    record ObjectWatermark(int partition, int partitionCount, long watermarkMs, long offset, long checksum)
             implements StreamEvent {
         public static final long NO_CHECKSUM = -1;
 
         /** Creates a watermark without a checksum. */
-        public ObjectsFolded(int partition, int partitionCount, long upToMs) {
-            this(partition, partitionCount, upToMs, NO_CHECKSUM, 0);
+        public ObjectWatermark(int partition, int partitionCount, long watermarkMs) {
+            this(partition, partitionCount, watermarkMs, NO_CHECKSUM, 0);
         }
 
-        public ObjectsFolded {
+        public ObjectWatermark {
             if (partition < 0 || partition >= partitionCount) {
                 throw new IllegalArgumentException(
                         "partition " + partition + " is out of range for " + partitionCount + " partitions");
@@ -89,13 +89,13 @@ public sealed interface StreamEvent {
  * The complete set of nodes whose shards are currently unavailable or draining. Each record replaces the previous one. Broadcast to every chunk partition on each change, and periodically.
  * @param epoch cluster map epoch of this snapshot; the record is ignored unless the epoch is newer
  * @param nodes failed and offline nodes, sorted
- * @param leaving draining nodes, sorted; a failed draining node is in both lists
+ * @param draining draining nodes, sorted; a failed draining node is in both lists
  */
-    record NodesDown(long epoch, List<NodeId> nodes, long atMs, List<NodeId> leaving)
+    record NodesDown(long epoch, List<NodeId> nodes, long atMs, List<NodeId> draining)
             implements StreamEvent {
         public NodesDown {
             nodes = List.copyOf(nodes);
-            leaving = List.copyOf(leaving);
+            draining = List.copyOf(draining);
         }
 
         /**

@@ -16,7 +16,7 @@ final class Accessors {
     /**
  * Returns a handle of type {@code (Object) Object} that reads a record component.
  */
-    static MethodHandle reading(RecordComponent component) {
+    static MethodHandle accessor(RecordComponent component) {
         try {
             Method accessor = component.getAccessor();
             accessor.setAccessible(true);

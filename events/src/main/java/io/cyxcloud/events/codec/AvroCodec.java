@@ -30,12 +30,12 @@ public final class AvroCodec<T> {
     /**
  * Caches the schema, id and mapping of a class. The id is a fingerprint, which is slow to compute.
  */
-    private record Written(Schema schema, int id, RecordMapping mapping) {}
+    private record WriterSchema(Schema schema, int id, RecordMapping mapping) {}
 
     private final Class<T> type;
     private final SchemaBundle bundle;
     private final Map<String, Schema> currentByName = new HashMap<>();
-    private final Map<Class<?>, Written> writtenByClass = new HashMap<>();
+    private final Map<Class<?>, WriterSchema> writerSchemaByClass = new HashMap<>();
     private final Map<Integer, RecordMapping> currentById = new HashMap<>();
     private final Map<Integer, SpecificDatumReader<SpecificRecordBase>> readers =
             new ConcurrentHashMap<>();
@@ -54,7 +54,7 @@ public final class AvroCodec<T> {
     /**
  * Creates a codec for a type of the event log.
  */
-    public static <T> AvroCodec<T> ofEvents(Class<T> type) {
+    public static <T> AvroCodec<T> forEvents(Class<T> type) {
         return new AvroCodec<>(type, "io.cyxcloud.events.avro", SchemaBundle.events());
     }
 
@@ -62,20 +62,20 @@ public final class AvroCodec<T> {
  * Creates a codec for state and for the records that are folded into it. It throws {@link UnknownSchemaException} for records from newer software even if a registry has their schema, because the state would lose the unknown fields.
  */
     public static <T> AvroCodec<T> strict(Class<T> type) {
-        return new AvroCodec<>(type, "io.cyxcloud.events.avro", SchemaBundle.events().fixed());
+        return new AvroCodec<>(type, "io.cyxcloud.events.avro", SchemaBundle.events().bundledOnly());
     }
 
     public byte[] encode(T value) {
-        Written as = written(value);
+        WriterSchema writer = writerSchema(value);
         Output out = new Output();
         out.write(MAGIC);
-        out.write(as.id >>> 24);
-        out.write(as.id >>> 16);
-        out.write(as.id >>> 8);
-        out.write(as.id);
+        out.write(writer.id >>> 24);
+        out.write(writer.id >>> 16);
+        out.write(writer.id >>> 8);
+        out.write(writer.id);
         try {
             BinaryEncoder encoder = EncoderFactory.get().directBinaryEncoder(out, null);
-            as.mapping.write(value, encoder);
+            writer.mapping.write(value, encoder);
             encoder.flush();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -156,7 +156,7 @@ public final class AvroCodec<T> {
     }
 
     SpecificRecordBase toAvro(T value) {
-        return RecordMapper.toAvro(value, written(value).schema);
+        return RecordMapper.toAvro(value, writerSchema(value).schema);
     }
 
     T fromAvro(IndexedRecord avro) {
@@ -167,22 +167,22 @@ public final class AvroCodec<T> {
         return RecordMapper.fromAvro(avro, type);
     }
 
-    private Written written(T value) {
-        Written as = writtenByClass.get(value.getClass());
-        if (as == null) {
+    private WriterSchema writerSchema(T value) {
+        WriterSchema writer = writerSchemaByClass.get(value.getClass());
+        if (writer == null) {
             throw new IllegalArgumentException(value.getClass() + " is not a " + type);
         }
-        return as;
+        return writer;
     }
 
     private SpecificDatumReader<SpecificRecordBase> reader(int id) {
         Schema written = bundle.byId(id);
         Schema current = currentByName.get(written.getName());
         if (current == null) {
-            String why = written.getName() + " is not a " + type.getSimpleName();
+            String reason = written.getName() + " is not a " + type.getSimpleName();
             throw bundle.isBundled(id)
-                    ? new UnreadableRecordException(why)
-                    : new UnknownSchemaException(why + " in this software version");
+                    ? new UnreadableRecordException(reason)
+                    : new UnknownSchemaException(reason + " in this software version");
         }
         return new SpecificDatumReader<>(written, current);
     }
@@ -195,7 +195,7 @@ public final class AvroCodec<T> {
                 currentByName.put(schema.getName(), schema);
                 int id = SchemaBundle.idOf(schema);
                 RecordMapping mapping = RecordMapper.mapping(of, schema);
-                writtenByClass.put(of, new Written(schema, id, mapping));
+                writerSchemaByClass.put(of, new WriterSchema(schema, id, mapping));
                 currentById.put(id, mapping);
             } catch (ClassNotFoundException e) {
                 throw new IllegalArgumentException("no schema for " + of, e);
@@ -215,20 +215,20 @@ public final class AvroCodec<T> {
  * A growable buffer. Unlike {@code ByteArrayOutputStream}, it does not lock on every write.
  */
     private static final class Output extends OutputStream {
-        private static final int FIRST_BYTES = 256;
+        private static final int INITIAL_CAPACITY_BYTES = 256;
 
-        private byte[] bytes = new byte[FIRST_BYTES];
+        private byte[] bytes = new byte[INITIAL_CAPACITY_BYTES];
         private int size;
 
         @Override
         public void write(int b) {
-            room(1);
+            ensureCapacity(1);
             bytes[size++] = (byte) b;
         }
 
         @Override
         public void write(byte[] from, int offset, int length) {
-            room(length);
+            ensureCapacity(length);
             System.arraycopy(from, offset, bytes, size, length);
             size += length;
         }
@@ -237,9 +237,9 @@ public final class AvroCodec<T> {
             return Arrays.copyOf(bytes, size);
         }
 
-        private void room(int more) {
-            if (bytes.length - size < more) {
-                bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, Math.addExact(size, more)));
+        private void ensureCapacity(int additionalBytes) {
+            if (bytes.length - size < additionalBytes) {
+                bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, Math.addExact(size, additionalBytes)));
             }
         }
     }

@@ -28,14 +28,14 @@ final class AvroLengths {
             case UNION -> check(schema.getTypes().get(in.readIndex()), in, sizeBytes);
             case ARRAY -> {
                 for (long count = in.readArrayStart(); count != 0; count = in.arrayNext()) {
-                    for (int left = bounded(count, sizeBytes); left > 0; left--) {
+                    for (int remaining = bounded(count, sizeBytes); remaining > 0; remaining--) {
                         check(schema.getElementType(), in, sizeBytes);
                     }
                 }
             }
             case MAP -> {
                 for (long count = in.readMapStart(); count != 0; count = in.mapNext()) {
-                    for (int left = bounded(count, sizeBytes); left > 0; left--) {
+                    for (int remaining = bounded(count, sizeBytes); remaining > 0; remaining--) {
                         in.skipFixed(bounded(in.readLong(), sizeBytes));
                         check(schema.getValueType(), in, sizeBytes);
                     }

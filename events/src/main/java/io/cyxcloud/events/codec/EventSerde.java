@@ -18,7 +18,7 @@ public final class EventSerde<T> implements Serde<T> {
     private final AvroCodec<T> codec;
 
     public EventSerde(Class<T> type) {
-        this.codec = AvroCodec.ofEvents(type);
+        this.codec = AvroCodec.forEvents(type);
     }
 
     @Override

@@ -167,7 +167,7 @@ final class Mappings {
         for (Schema option : schema.getTypes()) {
             int index = options.size();
             if (option.getType() == Schema.Type.NULL) {
-                options.add(UnionMapping.NOTHING);
+                options.add(UnionMapping.NULL_BRANCH);
                 continue;
             }
             options.add(of(type, option));
@@ -194,8 +194,8 @@ final class Mappings {
                 },
                 in -> {
                     List<@Nullable Object> list = new ArrayList<>();
-                    for (long left = in.readArrayStart(); left > 0; left = in.arrayNext()) {
-                        for (long i = 0; i < left; i++) {
+                    for (long blockCount = in.readArrayStart(); blockCount > 0; blockCount = in.arrayNext()) {
+                        for (long i = 0; i < blockCount; i++) {
                             list.add(element.read(in));
                         }
                     }
@@ -233,8 +233,8 @@ final class Mappings {
  */
     private static Map<String, ?> readMap(Decoder in, Mapping element) throws IOException {
         Map<String, Object> map = Map.of();
-        for (long left = in.readMapStart(); left > 0; left = in.mapNext()) {
-            for (long i = 0; i < left; i++) {
+        for (long blockCount = in.readMapStart(); blockCount > 0; blockCount = in.mapNext()) {
+            for (long i = 0; i < blockCount; i++) {
                 String key = new String(bytes(in), StandardCharsets.UTF_8);
                 Object value = Objects.requireNonNull(element.read(in));
                 if (map.isEmpty()) {
@@ -261,18 +261,18 @@ final class Mappings {
         return out;
     }
 
-    private static Mapping enums(Class<?> ours, Class<?> avro, Schema schema) {
-        Function<Object, Object> to = byName(ours, avro);
-        Function<Object, Object> from = byName(avro, ours);
-        Map<Object, Integer> places = new HashMap<>();
-        for (Object constant : ours.getEnumConstants()) {
-            places.put(constant, schema.getEnumOrdinal(((Enum<?>) constant).name()));
+    private static Mapping enums(Class<?> javaEnum, Class<?> avro, Schema schema) {
+        Function<Object, Object> to = byName(javaEnum, avro);
+        Function<Object, Object> from = byName(avro, javaEnum);
+        Map<Object, Integer> ordinals = new HashMap<>();
+        for (Object constant : javaEnum.getEnumConstants()) {
+            ordinals.put(constant, schema.getEnumOrdinal(((Enum<?>) constant).name()));
         }
         Object[] symbols = avro.getEnumConstants(); // in the schema's order
         return new Value(
                 to,
                 from,
-                (value, out) -> out.writeEnum(Objects.requireNonNull(places.get(value))),
+                (value, out) -> out.writeEnum(Objects.requireNonNull(ordinals.get(value))),
                 in -> {
                     int index = in.readEnum();
                     if (index < 0 || index >= symbols.length) {
@@ -348,7 +348,7 @@ final class Mappings {
         if (components.length != 1) {
             throw new IllegalStateException(type + " must have exactly one component");
         }
-        MethodHandle accessor = Accessors.reading(components[0]);
+        MethodHandle accessor = Accessors.accessor(components[0]);
         MethodHandle canonical = RecordMapping.canonical(type);
         return new Value(
                 value -> to.apply(read(accessor, value)),

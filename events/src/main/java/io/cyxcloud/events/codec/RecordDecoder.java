@@ -65,7 +65,7 @@ public final class RecordDecoder<T> {
      * @param partitionCount the topic's partition count; called on first need, while decoding
      */
     public static <T> RecordDecoder<T> lenient(Topic<T> topic, IntSupplier partitionCount) {
-        return new RecordDecoder<>(topic, AvroCodec.ofEvents(topic.valueType()), partitionCount);
+        return new RecordDecoder<>(topic, AvroCodec.forEvents(topic.valueType()), partitionCount);
     }
 
     /**

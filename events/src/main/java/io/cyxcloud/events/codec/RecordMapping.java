@@ -25,7 +25,7 @@ final class RecordMapping implements Mapping {
  * @param index position among the record's components
  * @param position position of the field in the schema
  */
-    private record Part(MethodHandle accessor, int index, int position, Mapping mapping) {}
+    private record FieldMapping(MethodHandle accessor, int index, int position, Mapping mapping) {}
 
     private static final MethodHandle READ = Accessors.method(Mapping.class, "read", Decoder.class);
     private static final MethodHandle WRITE =
@@ -45,18 +45,18 @@ final class RecordMapping implements Mapping {
     /**
  * Sorted by position in the schema.
  */
-    private final Part[] parts;
+    private final FieldMapping[] fields;
 
     // Built lazily. Racing threads may each build one, which is harmless.
     private @Nullable MethodHandle reader;
     private @Nullable MethodHandle writer;
 
     private RecordMapping(
-            Class<?> type, MethodHandle avroConstructor, MethodHandle constructor, Part[] parts) {
+            Class<?> type, MethodHandle avroConstructor, MethodHandle constructor, FieldMapping[] fields) {
         this.type = type;
         this.avroConstructor = avroConstructor;
         this.constructor = constructor;
-        this.parts = parts;
+        this.fields = fields;
     }
 
     static RecordMapping of(Class<?> type, Schema schema) {
@@ -64,15 +64,15 @@ final class RecordMapping implements Mapping {
         if (components == null || components.length != schema.getFields().size()) {
             throw new IllegalStateException(type + " does not have the fields of " + schema);
         }
-        Part[] parts =
+        FieldMapping[] fields =
                 IntStream.range(0, components.length)
-                        .mapToObj(i -> part(components[i], i, schema))
-                        .sorted(Comparator.comparingInt(Part::position))
-                        .toArray(Part[]::new);
+                        .mapToObj(i -> fieldMapping(components[i], i, schema))
+                        .sorted(Comparator.comparingInt(FieldMapping::position))
+                        .toArray(FieldMapping[]::new);
         MethodHandle avroConstructor =
                 Accessors.constructor(Mappings.avroClass(schema))
                         .asType(MethodType.methodType(Object.class));
-        return new RecordMapping(type, avroConstructor, canonical(type), parts);
+        return new RecordMapping(type, avroConstructor, canonical(type), fields);
     }
 
     /**
@@ -88,13 +88,13 @@ final class RecordMapping implements Mapping {
                 .asType(MethodType.methodType(Object.class, Object[].class));
     }
 
-    private static Part part(RecordComponent component, int index, Schema schema) {
+    private static FieldMapping fieldMapping(RecordComponent component, int index, Schema schema) {
         Schema.Field field = schema.getField(component.getName());
         if (field == null) {
             throw new IllegalStateException(schema + " lacks " + component);
         }
-        return new Part(
-                Accessors.reading(component),
+        return new FieldMapping(
+                Accessors.accessor(component),
                 index,
                 field.pos(),
                 Mappings.of(component.getGenericType(), field.schema()));
@@ -104,7 +104,7 @@ final class RecordMapping implements Mapping {
     public SpecificRecordBase toAvro(Object value) {
         try {
             SpecificRecordBase avro = (SpecificRecordBase) (Object) avroConstructor.invokeExact();
-            for (Part part : parts) {
+            for (FieldMapping part : fields) {
                 @Nullable Object component = (@Nullable Object) part.accessor.invokeExact(value);
                 if (component != null) {
                     avro.put(part.position, part.mapping.toAvro(component));
@@ -121,8 +121,8 @@ final class RecordMapping implements Mapping {
     @Override
     public Object fromAvro(Object value) {
         IndexedRecord avro = (IndexedRecord) value;
-        @Nullable Object[] arguments = new @Nullable Object[parts.length];
-        for (Part part : parts) {
+        @Nullable Object[] arguments = new @Nullable Object[fields.length];
+        for (FieldMapping part : fields) {
             @Nullable Object field = avro.get(part.position);
             arguments[part.index] = field == null ? null : part.mapping.fromAvro(field);
         }
@@ -131,9 +131,9 @@ final class RecordMapping implements Mapping {
 
     @Override
     public void write(@Nullable Object value, Encoder out) throws IOException {
-        Object whole = Objects.requireNonNull(value);
+        Object nonNullValue = Objects.requireNonNull(value);
         try {
-            writer().invokeExact(whole, out);
+            writer().invokeExact(nonNullValue, out);
         } catch (RuntimeException | IOException | Error e) {
             throw e;
         } catch (Throwable e) {
@@ -159,7 +159,7 @@ final class RecordMapping implements Mapping {
         MethodHandle all = writer;
         if (all == null) {
             all = MethodHandles.empty(WRITE.type().dropParameterTypes(0, 1));
-            for (Part part : Arrays.asList(parts).reversed()) {
+            for (FieldMapping part : Arrays.asList(fields).reversed()) {
                 all =
                         MethodHandles.foldArguments(
                                 all,
@@ -182,7 +182,7 @@ final class RecordMapping implements Mapping {
                             MethodHandles.insertArguments(CONSTRUCT, 0, constructor, type),
                             1,
                             Decoder.class);
-            for (Part part : Arrays.asList(parts).reversed()) {
+            for (FieldMapping part : Arrays.asList(fields).reversed()) {
                 MethodHandle set =
                         MethodHandles.insertArguments(
                                 MethodHandles.arrayElementSetter(Object[].class), 1, part.index);
@@ -197,7 +197,7 @@ final class RecordMapping implements Mapping {
                             MethodHandles.insertArguments(
                                     MethodHandles.arrayConstructor(Object[].class),
                                     0,
-                                    parts.length));
+                                    fields.length));
             reader = all;
         }
         return all;

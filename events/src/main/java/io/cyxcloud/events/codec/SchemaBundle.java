@@ -29,7 +29,7 @@ public final class SchemaBundle {
     private static final int ID_BITS = 30;
 
     private final Map<Integer, Version> byId;
-    private final Map<Integer, Schema> learned = new ConcurrentHashMap<>();
+    private final Map<Integer, Schema> fetched = new ConcurrentHashMap<>();
     private volatile List<SchemaSource> sources = List.of();
 
     /**
@@ -45,9 +45,9 @@ public final class SchemaBundle {
  * Loads the bundle from the resources in the package of {@code anchor}.
  * @param anchor a class in the package that contains {@code schema-history/index.txt}
  */
-    public static SchemaBundle beside(Class<?> anchor) {
+    public static SchemaBundle load(Class<?> anchor) {
         SchemaBundle bundle = new SchemaBundle(new HashMap<>());
-        bundle.addAllBeside(anchor);
+        bundle.loadAll(anchor);
         return bundle;
     }
 
@@ -66,14 +66,14 @@ public final class SchemaBundle {
     /**
  * Sets the sources that are tried, in order, for schemas that are not bundled.
  */
-    public void learnFrom(List<SchemaSource> from) {
+    public void setFallbackSources(List<SchemaSource> from) {
         sources = List.copyOf(from);
     }
 
     /**
  * Returns a bundle with the same bundled schemas and no fallback sources.
  */
-    SchemaBundle fixed() {
+    SchemaBundle bundledOnly() {
         return new SchemaBundle(byId);
     }
 
@@ -83,11 +83,11 @@ public final class SchemaBundle {
  */
     public Schema byId(int id) {
         Version version = byId.get(id);
-        return version != null ? version.schema : learned.computeIfAbsent(id, this::learn);
+        return version != null ? version.schema : fetched.computeIfAbsent(id, this::fetch);
     }
 
-    private Schema learn(int id) {
-        StringBuilder silent = new StringBuilder();
+    private Schema fetch(int id) {
+        StringBuilder failures = new StringBuilder();
         for (SchemaSource source : sources) {
             try {
                 Optional<Schema> found = source.find(id);
@@ -95,11 +95,11 @@ public final class SchemaBundle {
                     return found.get();
                 }
             } catch (RegistryUnavailableException e) {
-                silent.append("; ").append(e.getMessage());
+                failures.append("; ").append(e.getMessage());
             }
         }
         throw new UnknownSchemaException(
-                "unknown schema id " + id + ": the record is newer than this software" + silent);
+                "unknown schema id " + id + ": the record is newer than this software" + failures);
     }
 
     /**
@@ -132,7 +132,7 @@ public final class SchemaBundle {
         return byId.size();
     }
 
-    private void addAllBeside(Class<?> anchor) {
+    private void loadAll(Class<?> anchor) {
         for (String name : read(anchor, HISTORY_INDEX).lines().toList()) {
             Schema schema = new Schema.Parser().parse(read(anchor, "schema-history/" + name));
             int dash = name.lastIndexOf('-');
@@ -180,6 +180,6 @@ public final class SchemaBundle {
     }
 
     private static final class Holder {
-        static final SchemaBundle EVENTS = beside(SchemaBundle.class);
+        static final SchemaBundle EVENTS = load(SchemaBundle.class);
     }
 }

@@ -32,12 +32,12 @@ import org.apache.avro.SchemaParseException;
 public final class SchemaRegistry implements SchemaSource {
     private static final String GROUP = "cyxcloud";
     private static final String API = "/apis/registry/v3";
-    private static final Duration CONNECT_MAX = Duration.ofSeconds(5);
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
     private static final Pattern COUNT = Pattern.compile("\"count\"\\s*:\\s*(\\d{1,9})");
 
     private final String api;
-    private final HttpClient http = HttpClient.newBuilder().connectTimeout(CONNECT_MAX).build();
+    private final HttpClient http = HttpClient.newBuilder().connectTimeout(CONNECT_TIMEOUT).build();
 
     /**
  * Creates a client that connects on first use.
@@ -58,8 +58,8 @@ public final class SchemaRegistry implements SchemaSource {
     }
 
     int publish(Collection<Version> versions) {
-        int lacking = versions.size() - count();
-        if (lacking <= 0) {
+        int missingCount = versions.size() - count();
+        if (missingCount <= 0) {
             return 0; // a surplus comes from newer software, whose bundle includes these schemas
         }
         send(
@@ -68,18 +68,18 @@ public final class SchemaRegistry implements SchemaSource {
                         .header("X-Registry-Preserve-ContentId", "true")
                         .header("X-Registry-Preserve-GlobalId", "false")
                         .POST(BodyPublishers.ofByteArray(archive(versions))));
-        return lacking;
+        return missingCount;
     }
 
     @Override
     public Optional<Schema> find(int id) {
-        HttpResponse<String> answer =
-                answer(HttpRequest.newBuilder(URI.create(api + "/ids/contentIds/" + id)).GET());
-        if (answer.statusCode() == 404) {
+        HttpResponse<String> response =
+                execute(HttpRequest.newBuilder(URI.create(api + "/ids/contentIds/" + id)).GET());
+        if (response.statusCode() == 404) {
             return Optional.empty();
         }
         try {
-            return Optional.of(new Schema.Parser().parse(checked(answer).body()));
+            return Optional.of(new Schema.Parser().parse(checked(response).body()));
         } catch (SchemaParseException e) {
             return Optional.empty(); // not an Avro schema, so it belongs to another application
         }
@@ -97,21 +97,21 @@ public final class SchemaRegistry implements SchemaSource {
     }
 
     private HttpResponse<String> send(HttpRequest.Builder request) {
-        return checked(answer(request));
+        return checked(execute(request));
     }
 
-    private HttpResponse<String> checked(HttpResponse<String> answer) {
-        if (answer.statusCode() / 100 != 2) {
+    private HttpResponse<String> checked(HttpResponse<String> response) {
+        if (response.statusCode() / 100 != 2) {
             throw new RegistryUnavailableException(
-                    "%s returned status %d: %s".formatted(answer.uri(), answer.statusCode(), answer.body().lines().findFirst().orElse("")),
+                    "%s returned status %d: %s".formatted(response.uri(), response.statusCode(), response.body().lines().findFirst().orElse("")),
                     null);
         }
-        return answer;
+        return response;
     }
 
-    private HttpResponse<String> answer(HttpRequest.Builder request) {
+    private HttpResponse<String> execute(HttpRequest.Builder request) {
         try {
-            return http.send(request.timeout(ANSWER_MAX).build(), BodyHandlers.ofString());
+            return http.send(request.timeout(RESPONSE_TIMEOUT).build(), BodyHandlers.ofString());
         } catch (IOException e) {
             throw new RegistryUnavailableException(api + " did not respond: " + e, e);
         } catch (InterruptedException e) {

@@ -15,7 +15,7 @@ final class UnionMapping implements Mapping {
     /**
  * The mapping of the null branch.
  */
-    static final Mapping NOTHING =
+    static final Mapping NULL_BRANCH =
             new Mapping() {
                 @Override
                 public Object toAvro(Object value) {
@@ -40,8 +40,8 @@ final class UnionMapping implements Mapping {
             };
 
     private final Mapping[] options;
-    private final int nothing;
-    private final int only;
+    private final int nullIndex;
+    private final int onlyBranchIndex;
     private final Map<Class<?>, Integer> byClass;
     private final Map<String, Integer> byName;
 
@@ -54,8 +54,8 @@ final class UnionMapping implements Mapping {
     UnionMapping(
             List<Mapping> options, Map<Class<?>, Integer> byClass, Map<String, Integer> byName) {
         this.options = options.toArray(Mapping[]::new);
-        this.nothing = options.indexOf(NOTHING);
-        this.only = byClass.isEmpty() ? (nothing == 0 ? 1 : 0) : -1;
+        this.nullIndex = options.indexOf(NULL_BRANCH);
+        this.onlyBranchIndex = byClass.isEmpty() ? (nullIndex == 0 ? 1 : 0) : -1;
         this.byClass = Map.copyOf(byClass);
         this.byName = Map.copyOf(byName);
     }
@@ -68,15 +68,15 @@ final class UnionMapping implements Mapping {
     @Override
     public Object fromAvro(Object value) {
         int index =
-                only >= 0
-                        ? only
-                        : known(byName.get(((IndexedRecord) value).getSchema().getName()), value);
+                onlyBranchIndex >= 0
+                        ? onlyBranchIndex
+                        : requireBranch(byName.get(((IndexedRecord) value).getSchema().getName()), value);
         return options[index].fromAvro(value);
     }
 
     @Override
     public void write(@Nullable Object value, Encoder out) throws IOException {
-        int index = value == null ? nothing : index(value);
+        int index = value == null ? nullIndex : index(value);
         if (index < 0) {
             throw new IllegalStateException("the union has no null branch");
         }
@@ -94,10 +94,10 @@ final class UnionMapping implements Mapping {
     }
 
     private int index(Object value) {
-        return only >= 0 ? only : known(byClass.get(value.getClass()), value);
+        return onlyBranchIndex >= 0 ? onlyBranchIndex : requireBranch(byClass.get(value.getClass()), value);
     }
 
-    private static int known(@Nullable Integer index, Object value) {
+    private static int requireBranch(@Nullable Integer index, Object value) {
         if (index == null) {
             throw new UnreadableRecordException(value.getClass() + " is not a branch of the union");
         }

@@ -18,12 +18,12 @@ public sealed interface IdentityCommand {
     /**
  * A command about a user or its access keys.
  */
-    sealed interface OfUser extends IdentityCommand {}
+    sealed interface ForUser extends IdentityCommand {}
 
     /**
  * A command about policies, groups or roles.
  */
-    sealed interface OfEntity extends IdentityCommand {
+    sealed interface ForEntity extends IdentityCommand {
         /**
  * Returns the entity that the command changes.
  */
@@ -43,7 +43,7 @@ public sealed interface IdentityCommand {
  */
     record CreateUser(
             CommandId commandId, String name, String displayName, String ownerId, long atMs)
-            implements OfUser {
+            implements ForUser {
         @Override
         public String subject() {
             return name;
@@ -53,7 +53,7 @@ public sealed interface IdentityCommand {
     /**
  * Deletes a user that has no access keys, policies or groups. The user's buckets remain accessible to the root key.
  */
-    record DeleteUser(CommandId commandId, String name, long atMs) implements OfUser {
+    record DeleteUser(CommandId commandId, String name, long atMs) implements ForUser {
         @Override
         public String subject() {
             return name;
@@ -64,7 +64,7 @@ public sealed interface IdentityCommand {
  * Sets the quota for all of a user's buckets combined.
  */
     record SetUserQuota(CommandId commandId, String name, Quota quota, long atMs)
-            implements OfUser {
+            implements ForUser {
         @Override
         public String subject() {
             return name;
@@ -76,8 +76,8 @@ public sealed interface IdentityCommand {
  * @param accessKey access key id, generated randomly by the sender, like the secret
  */
     record CreateAccessKey(
-            CommandId commandId, String user, String accessKey, SealedSecret secret, long atMs)
-            implements OfUser {
+            CommandId commandId, String user, String accessKey, EncryptedSecret secret, long atMs)
+            implements ForUser {
         @Override
         public String subject() {
             return accessKey;
@@ -86,14 +86,14 @@ public sealed interface IdentityCommand {
 
     record SetAccessKeyStatus(
             CommandId commandId, String accessKey, AccessKeyStatus status, long atMs)
-            implements OfUser {
+            implements ForUser {
         @Override
         public String subject() {
             return accessKey;
         }
     }
 
-    record DeleteAccessKey(CommandId commandId, String accessKey, long atMs) implements OfUser {
+    record DeleteAccessKey(CommandId commandId, String accessKey, long atMs) implements ForUser {
         @Override
         public String subject() {
             return accessKey;
@@ -112,16 +112,16 @@ public sealed interface IdentityCommand {
             String description,
             String document,
             long atMs)
-            implements OfEntity {}
+            implements ForEntity {}
 
     /** Deletes a group, role or managed policy that nothing depends on. */
-    record DeleteEntity(CommandId commandId, Entity entity, long atMs) implements OfEntity {}
+    record DeleteEntity(CommandId commandId, Entity entity, long atMs) implements ForEntity {}
 
     /**
  * Replaces the document of a managed policy or the trust policy of a role.
  */
     record ReplaceDocument(CommandId commandId, Entity entity, String document, long atMs)
-            implements OfEntity {}
+            implements ForEntity {}
 
     /**
  * Sets or removes an inline policy of a user, group or role.
@@ -129,16 +129,16 @@ public sealed interface IdentityCommand {
  */
     record SetInlinePolicy(
             CommandId commandId, Entity entity, String policy, @Nullable String document, long atMs)
-            implements OfEntity {}
+            implements ForEntity {}
 
     /** Attaches a managed policy to a user, group or role, or detaches it. */
     record SetAttachment(
             CommandId commandId, Entity entity, String policy, boolean attached, long atMs)
-            implements OfEntity {}
+            implements ForEntity {}
 
     /** Adds a user to a group, or removes it. */
     record SetMembership(CommandId commandId, String user, String group, boolean member, long atMs)
-            implements OfEntity {
+            implements ForEntity {
         @Override
         public Entity entity() {
             return Entity.user(user);

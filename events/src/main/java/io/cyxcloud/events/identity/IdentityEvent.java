@@ -11,47 +11,47 @@ public sealed interface IdentityEvent {
     /**
  * An event about a user or its access keys.
  */
-    sealed interface OfUser extends IdentityEvent {}
+    sealed interface ForUser extends IdentityEvent {}
 
     /**
  * An event about policies, groups or roles.
  */
-    sealed interface OfEntity extends IdentityEvent {}
+    sealed interface ForEntity extends IdentityEvent {}
 
     record UserCreated(
             CommandId commandId, String name, String displayName, String ownerId, long atMs)
-            implements OfUser {}
+            implements ForUser {}
 
     record UserDeleted(CommandId commandId, String name, String ownerId, long atMs)
-            implements OfUser {}
+            implements ForUser {}
 
     record UserQuotaSet(CommandId commandId, String name, String ownerId, Quota quota, long atMs)
-            implements OfUser {}
+            implements ForUser {}
 
     record AccessKeyCreated(
             CommandId commandId,
             String user,
             String ownerId,
             String accessKey,
-            SealedSecret secret,
+            EncryptedSecret secret,
             long atMs)
-            implements OfUser {}
+            implements ForUser {}
 
     record AccessKeyStatusChanged(
             CommandId commandId, String user, String accessKey, AccessKeyStatus status, long atMs)
-            implements OfUser {}
+            implements ForUser {}
 
     record AccessKeyDeleted(CommandId commandId, String user, String accessKey, long atMs)
-            implements OfUser {}
+            implements ForUser {}
 
     /**
  * A user, group, role or managed policy was created or changed.
  * @param row the entity's new state
  */
-    record EntityChanged(CommandId commandId, EntityRow row, long atMs) implements OfEntity {}
+    record EntityChanged(CommandId commandId, EntityRow row, long atMs) implements ForEntity {}
 
     /**
  * A group, role or managed policy was deleted, or a user no longer has any policies or groups.
  */
-    record EntityDeleted(CommandId commandId, Entity entity, long atMs) implements OfEntity {}
+    record EntityDeleted(CommandId commandId, Entity entity, long atMs) implements ForEntity {}
 }

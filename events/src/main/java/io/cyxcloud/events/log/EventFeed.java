@@ -123,14 +123,14 @@ public final class EventFeed implements AutoCloseable {
                                 "fetch.max.wait.ms",
                                 500));
         try {
-            begin(kafka, sinceMs);
+            seekToStart(kafka, sinceMs);
         } catch (RuntimeException e) {
-            KafkaAccess.letGo(consumer);
+            KafkaAccess.closeQuickly(consumer);
             throw e;
         }
     }
 
-    private void begin(KafkaAccess kafka, Map<Topic<?>, Long> sinceMs) {
+    private void seekToStart(KafkaAccess kafka, Map<Topic<?>, Long> sinceMs) {
         Map<TopicPartition, Long> times = new HashMap<>();
         sinceMs.forEach((topic, since) ->
                 partitions(consumer.partitionsFor(topic.name()).size())
@@ -169,13 +169,13 @@ public final class EventFeed implements AutoCloseable {
 
     /**
  * Passes exactly the records before the given end offsets to the sink, then returns. The feed must not be read afterwards.
- * @param ends end offsets as returned by {@link #ends}; partitions that are not listed are skipped
+ * @param endOffsets end offsets as returned by {@link #endOffsets}; partitions that are not listed are skipped
  */
-    public void drain(Map<String, List<Long>> ends, Sink sink) {
+    public void drain(Map<String, List<Long>> endOffsets, Sink sink) {
         Map<TopicPartition, Long> offsets = new HashMap<>();
-        ends.forEach((topic, ofTopic) -> {
-            for (int partition = 0; partition < ofTopic.size(); partition++) {
-                offsets.put(new TopicPartition(topic, partition), ofTopic.get(partition));
+        endOffsets.forEach((topic, partitionEnds) -> {
+            for (int partition = 0; partition < partitionEnds.size(); partition++) {
+                offsets.put(new TopicPartition(topic, partition), partitionEnds.get(partition));
             }
         });
         offsets.keySet().retainAll(consumer.assignment());
@@ -192,9 +192,9 @@ public final class EventFeed implements AutoCloseable {
                 });
     }
 
-    private void readTo(Map<TopicPartition, Long> ends, Sink sink) {
+    private void readTo(Map<TopicPartition, Long> endOffsets, Sink sink) {
         while (!closed
-                && ends.entrySet().stream()
+                && endOffsets.entrySet().stream()
                         .anyMatch(end -> consumer.position(end.getKey()) < end.getValue())) {
             poll(sink);
         }
@@ -203,14 +203,14 @@ public final class EventFeed implements AutoCloseable {
     /**
  * Returns the current end offsets of each topic, indexed by partition.
  */
-    public Map<String, List<Long>> ends() {
-        Map<String, List<Long>> ends = new TreeMap<>();
+    public Map<String, List<Long>> endOffsets() {
+        Map<String, List<Long>> endOffsets = new TreeMap<>();
         consumer.endOffsets(consumer.assignment()).entrySet().stream()
                 .sorted(Comparator.comparingInt(end -> end.getKey().partition()))
                 .forEach(end ->
-                        ends.computeIfAbsent(end.getKey().topic(), _ -> new ArrayList<>())
+                        endOffsets.computeIfAbsent(end.getKey().topic(), _ -> new ArrayList<>())
                                 .add(end.getValue()));
-        return ends;
+        return endOffsets;
     }
 
     /**
@@ -226,7 +226,7 @@ public final class EventFeed implements AutoCloseable {
                 throw e;
             }
         } finally {
-            KafkaAccess.letGo(consumer);
+            KafkaAccess.closeQuickly(consumer);
         }
     }
 
@@ -242,7 +242,7 @@ public final class EventFeed implements AutoCloseable {
     /** Closes a feed that no thread runs. */
     public void closeIdle() {
         closed = true;
-        KafkaAccess.letGo(consumer);
+        KafkaAccess.closeQuickly(consumer);
     }
 
     private void poll(Sink sink) {

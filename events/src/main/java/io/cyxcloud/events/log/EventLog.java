@@ -37,13 +37,13 @@ public final class EventLog implements AutoCloseable {
             Duration deliveryMax,
             boolean awaited) {
         /** For callers that wait for the acknowledgement. */
-        public static final Limits PROMPT =
+        public static final Limits LOW_LATENCY =
                 new Limits(5, 32L << 20, Duration.ofSeconds(5), Duration.ofSeconds(20), true);
 
         /**
  * For records that no caller waits for but that must not be lost while the process runs.
  */
-        public static final Limits PATIENT =
+        public static final Limits BACKGROUND =
                 new Limits(5, 32L << 20, Duration.ofSeconds(5), Duration.ofDays(1));
 
         /**
@@ -63,7 +63,7 @@ public final class EventLog implements AutoCloseable {
     private static final int AWAITED_BATCH_BYTES = 128 << 10;
 
     private final KafkaProducer<byte[], byte[]> producer;
-    private final @Nullable GroupCommit groups;
+    private final @Nullable GroupCommit groupCommit;
     private final RecordTimes times;
     private final Map<Topic<?>, AvroCodec<?>> codecs = new ConcurrentHashMap<>();
 
@@ -99,7 +99,7 @@ public final class EventLog implements AutoCloseable {
         this.producer =
                 new KafkaProducer<>(
                         properties, new ByteArraySerializer(), new ByteArraySerializer());
-        this.groups = limits.awaited() ? new GroupCommit(producer::flush) : null;
+        this.groupCommit = limits.awaited() ? new GroupCommit(producer::flush) : null;
     }
 
     /**
@@ -143,8 +143,8 @@ public final class EventLog implements AutoCloseable {
                                     done.completeExceptionally(unavailable(topic, failure));
                                 }
                             });
-            if (groups != null) {
-                groups.appended();
+            if (groupCommit != null) {
+                groupCommit.appended();
             }
         } catch (org.apache.kafka.common.KafkaException e) {
             done.completeExceptionally(unavailable(topic, e));
@@ -176,15 +176,15 @@ public final class EventLog implements AutoCloseable {
  */
     @Override
     public void close() {
-        if (groups != null) {
-            groups.close();
+        if (groupCommit != null) {
+            groupCommit.close();
         }
         producer.close(Duration.ofSeconds(5));
     }
 
     @SuppressWarnings("unchecked") // each topic maps to the codec of its own value type
     private <T> AvroCodec<T> codec(Topic<T> topic) {
-        return (AvroCodec<T>) codecs.computeIfAbsent(topic, t -> AvroCodec.ofEvents(t.valueType()));
+        return (AvroCodec<T>) codecs.computeIfAbsent(topic, t -> AvroCodec.forEvents(t.valueType()));
     }
 
     private static LogUnavailableException unavailable(Topic<?> topic, Exception cause) {

@@ -45,7 +45,7 @@ public final class EventTail<T> implements AutoCloseable {
         this.topic = topic;
 
         this.consumer =
-                kafka.prompt()
+                kafka.withShortTimeout()
                         .reader(
                                 Map.of(
                                         "auto.offset.reset",
@@ -54,14 +54,14 @@ public final class EventTail<T> implements AutoCloseable {
                                         500));
         this.decoder = RecordDecoder.lenient(topic, () -> consumer.assignment().size());
         try {
-            begin(from);
+            seekToStart(from);
         } catch (RuntimeException e) {
-            KafkaAccess.letGo(consumer);
+            KafkaAccess.closeQuickly(consumer);
             throw e;
         }
     }
 
-    private void begin(From from) {
+    private void seekToStart(From from) {
         List<TopicPartition> partitions =
                 consumer.partitionsFor(topic.name()).stream()
                         .map(p -> new TopicPartition(p.topic(), p.partition()))
@@ -77,7 +77,7 @@ public final class EventTail<T> implements AutoCloseable {
     /**
  * Returns whether the topic existed when the tail was created. If not, the tail never delivers a record.
  */
-    public boolean isThere() {
+    public boolean topicExists() {
         return !consumer.assignment().isEmpty();
     }
 
@@ -85,9 +85,9 @@ public final class EventTail<T> implements AutoCloseable {
  * Passes all records up to the current end offsets to the sink, then returns.
  */
     public void drain(Sink<T> sink) {
-        Map<TopicPartition, Long> ends = consumer.endOffsets(consumer.assignment());
+        Map<TopicPartition, Long> endOffsets = consumer.endOffsets(consumer.assignment());
         while (!closed
-                && ends.entrySet().stream()
+                && endOffsets.entrySet().stream()
                         .anyMatch(end -> consumer.position(end.getKey()) < end.getValue())) {
             poll(sink);
         }
@@ -106,7 +106,7 @@ public final class EventTail<T> implements AutoCloseable {
                 throw e;
             }
         } finally {
-            KafkaAccess.letGo(consumer);
+            KafkaAccess.closeQuickly(consumer);
         }
     }
 
@@ -122,7 +122,7 @@ public final class EventTail<T> implements AutoCloseable {
     /** Closes a tail that no thread runs. */
     public void closeIdle() {
         closed = true;
-        KafkaAccess.letGo(consumer);
+        KafkaAccess.closeQuickly(consumer);
     }
 
     private void poll(Sink<T> sink) {

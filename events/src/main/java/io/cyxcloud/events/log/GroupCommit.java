@@ -13,22 +13,22 @@ final class GroupCommit implements AutoCloseable {
     /**
  * Interval between checks for new records.
  */
-    private static final long LOOK_NS = 1_000_000;
+    private static final long POLL_INTERVAL_NS = 1_000_000;
 
     /**
  * Number of records in one interval that makes the interval busy.
  */
-    static final int COMPANY_MIN = 2;
+    static final int BUSY_RECORDS_MIN = 2;
 
     /**
  * Number of busy intervals that excuse one idle interval. Under heavy load a gap may mean only that the callers were not scheduled. A few blocking callers never sustain a run this long.
  */
-    static final int LOOKS_PER_GAP = 3;
+    static final int BUSY_POLLS_PER_GAP = 3;
 
-    private static final int CREDIT_MAX = 5 * LOOKS_PER_GAP;
+    private static final int CREDIT_MAX = 5 * BUSY_POLLS_PER_GAP;
 
     private final Runnable flush;
-    private final Runnable look;
+    private final Runnable pollWait;
     private final Semaphore appended = new Semaphore(0);
     private final Thread thread;
 
@@ -37,15 +37,15 @@ final class GroupCommit implements AutoCloseable {
  * @param flush sends the lingering records and waits for their acknowledgements
  */
     GroupCommit(Runnable flush) {
-        this(flush, () -> LockSupport.parkNanos(LOOK_NS));
+        this(flush, () -> LockSupport.parkNanos(POLL_INTERVAL_NS));
     }
 
     /**
  * Starts the flusher thread with a custom wait for each interval.
  */
-    GroupCommit(Runnable flush, Runnable look) {
+    GroupCommit(Runnable flush, Runnable pollWait) {
         this.flush = flush;
-        this.look = look;
+        this.pollWait = pollWait;
         this.thread = Thread.ofPlatform().daemon().name("group-commit").start(this::run);
     }
 
@@ -65,8 +65,8 @@ final class GroupCommit implements AutoCloseable {
         try {
             while (true) {
                 appended.acquire();
-                if (1 + appended.drainPermits() >= COMPANY_MIN) {
-                    awaitLull();
+                if (1 + appended.drainPermits() >= BUSY_RECORDS_MIN) {
+                    awaitIdle();
                 }
                 flush.run();
             }
@@ -75,12 +75,12 @@ final class GroupCommit implements AutoCloseable {
         }
     }
 
-    private void awaitLull() {
+    private void awaitIdle() {
         int credit = 0;
         while (credit >= 0) {
-            look.run();
-            boolean company = appended.drainPermits() >= COMPANY_MIN;
-            credit = company ? Math.min(CREDIT_MAX, credit + 1) : credit - LOOKS_PER_GAP;
+            pollWait.run();
+            boolean busy = appended.drainPermits() >= BUSY_RECORDS_MIN;
+            credit = busy ? Math.min(CREDIT_MAX, credit + 1) : credit - BUSY_POLLS_PER_GAP;
         }
     }
 }

@@ -18,7 +18,7 @@ public final class GroupConsumer {
     public static final int SESSION_MS = 10_000;
 
     private static final int BATCH_RECORDS_MAX = 500;
-    private static final Duration FAREWELL_MAX = Duration.ofSeconds(2);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private GroupConsumer() {}
 
@@ -33,8 +33,8 @@ public final class GroupConsumer {
  * Like {@link #open(KafkaAccess, String)}, with additional client properties.
  */
     public static KafkaConsumer<byte[], byte[]> open(
-            KafkaAccess kafka, String group, Map<String, ?> more) {
-        Map<String, Object> properties = new HashMap<>(more);
+            KafkaAccess kafka, String group, Map<String, ?> overrides) {
+        Map<String, Object> properties = new HashMap<>(overrides);
         properties.putAll(
                 Map.of(
                         "group.id",
@@ -55,6 +55,6 @@ public final class GroupConsumer {
  * Closes a consumer and leaves its group. Uses a short timeout, because the group may be waiting for a killed member.
  */
     public static void leave(Consumer<?, ?> consumer) {
-        consumer.close(CloseOptions.timeout(FAREWELL_MAX));
+        consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT));
     }
 }

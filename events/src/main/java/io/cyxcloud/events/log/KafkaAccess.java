@@ -15,7 +15,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  * @param properties additional Kafka client properties, such as security settings
  */
 public record KafkaAccess(String bootstrapServers, Map<String, String> properties) {
-    private static final Duration FAREWELL_MAX = Duration.ofMillis(20);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(20);
 
     /**
  * Defaults that let a client fail over from a frozen, partitioned or powered-off broker. For metadata requests, a client prefers a connection in progress to opening a new one. With Kafka's defaults it is always reconnecting to the dead broker by the time it retries. These settings keep the longest retry backoff below the shortest reconnect backoff.
@@ -27,7 +27,7 @@ public record KafkaAccess(String bootstrapServers, Map<String, String> propertie
                     "reconnect.backoff.max.ms", "1000",
                     "socket.connection.setup.timeout.ms", "3000");
 
-    private static final Duration PROMPT_ANSWER_MAX = Duration.ofSeconds(5);
+    private static final Duration SHORT_REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
     public KafkaAccess {
         properties = Map.copyOf(properties);
@@ -40,20 +40,20 @@ public record KafkaAccess(String bootstrapServers, Map<String, String> propertie
     /**
  * Returns settings for latency-sensitive clients, with a request timeout of 5 seconds instead of 30 unless one is configured. Unsuitable for large responses on slow links.
  */
-    public KafkaAccess prompt() {
+    public KafkaAccess withShortTimeout() {
         Map<String, String> all = new HashMap<>(properties);
-        all.putIfAbsent("request.timeout.ms", String.valueOf(PROMPT_ANSWER_MAX.toMillis()));
+        all.putIfAbsent("request.timeout.ms", String.valueOf(SHORT_REQUEST_TIMEOUT.toMillis()));
         return new KafkaAccess(bootstrapServers, all);
     }
 
     /**
- * Returns the client properties, with {@code more} taking precedence.
+ * Returns the client properties, with {@code overrides} taking precedence.
  */
-    public Properties with(Map<String, ?> more) {
+    public Properties with(Map<String, ?> overrides) {
         Map<String, Object> all = new HashMap<>(DEFAULTS);
         all.putAll(properties);
         all.put("bootstrap.servers", bootstrapServers);
-        all.putAll(more);
+        all.putAll(overrides);
         Properties out = new Properties();
         out.putAll(all);
         return out;
@@ -61,14 +61,14 @@ public record KafkaAccess(String bootstrapServers, Map<String, String> propertie
 
     /**
  * Opens a raw-bytes consumer that reads only committed records, does not auto-commit and does not create topics.
- * @param more additional client properties, which take precedence
+ * @param overrides additional client properties, which take precedence
  */
-    public KafkaConsumer<byte[], byte[]> reader(Map<String, ?> more) {
+    public KafkaConsumer<byte[], byte[]> reader(Map<String, ?> overrides) {
         Map<String, Object> all = new HashMap<>();
         all.put("enable.auto.commit", false);
         all.put("isolation.level", "read_committed");
         all.put("allow.auto.create.topics", false);
-        all.putAll(more);
+        all.putAll(overrides);
         return new KafkaConsumer<>(
                 with(all), new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
@@ -76,7 +76,7 @@ public record KafkaAccess(String bootstrapServers, Map<String, String> propertie
     /**
  * Closes a consumer that is not in a group, without waiting up to half a second for its in-flight fetch.
  */
-    public static void letGo(Consumer<?, ?> consumer) {
-        consumer.close(CloseOptions.timeout(FAREWELL_MAX));
+    public static void closeQuickly(Consumer<?, ?> consumer) {
+        consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT));
     }
 }

@@ -23,27 +23,27 @@ import org.slf4j.LoggerFactory;
  */
 public final class LoggedSchemas implements SchemaSource {
     private static final Logger LOG = LoggerFactory.getLogger(LoggedSchemas.class);
-    private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
-    private static final int ANSWER_MS_MAX = 5_000;
+    private static final Duration REFRESH_INTERVAL_MIN = Duration.ofSeconds(1);
+    private static final int API_TIMEOUT_MS = 5_000;
 
     private final KafkaAccess kafka;
     private final Map<Integer, Schema> known = new HashMap<>();
-    private long nextLookNs = System.nanoTime();
+    private long nextRefreshNs = System.nanoTime();
 
     /**
  * Creates a source that connects on first use.
  */
     public LoggedSchemas(KafkaAccess kafka) {
         Map<String, String> properties = new HashMap<>(kafka.properties());
-        properties.put("default.api.timeout.ms", String.valueOf(ANSWER_MS_MAX));
+        properties.put("default.api.timeout.ms", String.valueOf(API_TIMEOUT_MS));
         this.kafka = new KafkaAccess(kafka.bootstrapServers(), properties);
     }
 
     @Override
     public synchronized Optional<Schema> find(int id) {
-        if (!known.containsKey(id) && System.nanoTime() - nextLookNs >= 0) {
+        if (!known.containsKey(id) && System.nanoTime() - nextRefreshNs >= 0) {
             read();
-            nextLookNs = System.nanoTime() + BETWEEN_LOOKS.toNanos();
+            nextRefreshNs = System.nanoTime() + REFRESH_INTERVAL_MIN.toNanos();
         }
         return Optional.ofNullable(known.get(id));
     }
@@ -55,13 +55,13 @@ public final class LoggedSchemas implements SchemaSource {
  */
     public synchronized int publish(SchemaBundle bundle) {
         read();
-        List<Schema> lacking =
+        List<Schema> missing =
                 bundle.schemas().stream()
                         .filter(schema -> !known.containsKey(SchemaBundle.idOf(schema)))
                         .toList();
-        try (EventLog log = new EventLog(kafka, "cyxcloud-schemas", EventLog.Limits.PROMPT)) {
+        try (EventLog log = new EventLog(kafka, "cyxcloud-schemas", EventLog.Limits.LOW_LATENCY)) {
             CompletableFuture.allOf(
-                            lacking.stream()
+                            missing.stream()
                                     .map(schema -> append(schema, log))
                                     .toArray(CompletableFuture[]::new))
                     .join();
@@ -69,7 +69,7 @@ public final class LoggedSchemas implements SchemaSource {
             throw new RegistryUnavailableException(
                     "cannot append to %s: %s".formatted(Topics.SCHEMAS, e.getMessage()), e);
         }
-        return lacking.size();
+        return missing.size();
     }
 
     private static CompletableFuture<LogPosition> append(Schema schema, EventLog log) {

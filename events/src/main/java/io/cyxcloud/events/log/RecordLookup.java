@@ -32,7 +32,7 @@ public final class RecordLookup implements AutoCloseable {
 
     public RecordLookup(KafkaAccess kafka) {
         this.consumer =
-                kafka.prompt()
+                kafka.withShortTimeout()
                         .reader(
                                 Map.of(
                                         "auto.offset.reset",
@@ -135,6 +135,6 @@ public final class RecordLookup implements AutoCloseable {
 
     @Override
     public void close() {
-        KafkaAccess.letGo(consumer);
+        KafkaAccess.closeQuickly(consumer);
     }
 }

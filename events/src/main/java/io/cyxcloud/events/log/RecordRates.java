@@ -14,7 +14,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  * Computes recent record rates from topic offsets, with two broker requests regardless of volume. Rates of transactional topics include transaction markers; other rates are exact. Not thread-safe.
  */
 public final class RecordRates implements AutoCloseable {
-    private static final int QUESTION_MS_MAX = 5_000;
+    private static final int REQUEST_TIMEOUT_MS = 5_000;
 
     private final KafkaAccess kafka;
     private final KafkaConsumer<byte[], byte[]> consumer;
@@ -29,9 +29,9 @@ public final class RecordRates implements AutoCloseable {
                                         "enable.auto.commit",
                                         false,
                                         "default.api.timeout.ms",
-                                        QUESTION_MS_MAX,
+                                        REQUEST_TIMEOUT_MS,
                                         "request.timeout.ms",
-                                        QUESTION_MS_MAX,
+                                        REQUEST_TIMEOUT_MS,
                                         "allow.auto.create.topics",
                                         false)),
                         new ByteArrayDeserializer(),
@@ -55,25 +55,25 @@ public final class RecordRates implements AutoCloseable {
     /**
  * Returns the records per second of each topic.
  * @param nowMs Unix ms
- * @param over length of the averaging window, which ends at {@code nowMs}
+ * @param window length of the averaging window, which ends at {@code nowMs}
  * @throws LogUnavailableException if no broker responds within seconds
  */
-    public Map<Topic<?>, Double> perSecond(long nowMs, Duration over) {
+    public Map<Topic<?>, Double> perSecond(long nowMs, Duration window) {
         List<TopicPartition> all = partitions.values().stream().flatMap(List::stream).toList();
         Map<TopicPartition, Long> times = new HashMap<>();
-        all.forEach(partition -> times.put(partition, nowMs - over.toMillis()));
+        all.forEach(partition -> times.put(partition, nowMs - window.toMillis()));
         try {
-            Map<TopicPartition, Long> begins = RecordLookup.offsetsForTimes(kafka, consumer, times);
-            Map<TopicPartition, Long> ends = consumer.endOffsets(all);
+            Map<TopicPartition, Long> startOffsets = RecordLookup.offsetsForTimes(kafka, consumer, times);
+            Map<TopicPartition, Long> endOffsets = consumer.endOffsets(all);
             Map<Topic<?>, Double> rates = new HashMap<>();
             partitions.forEach((topic, of) -> {
                 long records = 0;
                 for (TopicPartition partition : of) {
-                    Long begin = begins.get(partition);
-                    long end = ends.getOrDefault(partition, 0L);
+                    Long begin = startOffsets.get(partition);
+                    long end = endOffsets.getOrDefault(partition, 0L);
                     records += begin == null ? 0 : Math.max(0, end - begin);
                 }
-                rates.put(topic, records * 1_000.0 / over.toMillis());
+                rates.put(topic, records * 1_000.0 / window.toMillis());
             });
             return rates;
         } catch (KafkaException e) {

@@ -16,7 +16,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  * Looks up the timestamp of a record. Each lookup opens a new connection, so use it only for interactive requests. Thread-safe.
  */
 public final class RecordTimes {
-    private static final Duration QUESTION_MAX = Duration.ofSeconds(5);
+    private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(5);
 
     private final KafkaAccess kafka;
 
@@ -44,10 +44,10 @@ public final class RecordTimes {
                 return OptionalLong.empty();
             }
             consumer.seek(partition, position.offset());
-            for (ConsumerRecord<byte[], byte[]> record : consumer.poll(QUESTION_MAX)) {
+            for (ConsumerRecord<byte[], byte[]> record : consumer.poll(LOOKUP_TIMEOUT)) {
                 return OptionalLong.of(record.timestamp());
             }
-            throw new TimeoutException("no record was read within " + QUESTION_MAX);
+            throw new TimeoutException("no record was read within " + LOOKUP_TIMEOUT);
         } catch (KafkaException e) {
             throw new LogUnavailableException(
                     partition + " is not available: " + e.getMessage(), e);
@@ -67,9 +67,9 @@ public final class RecordTimes {
                                 "max.poll.records",
                                 1,
                                 "default.api.timeout.ms",
-                                (int) QUESTION_MAX.toMillis(),
+                                (int) LOOKUP_TIMEOUT.toMillis(),
                                 "request.timeout.ms",
-                                (int) QUESTION_MAX.toMillis())),
+                                (int) LOOKUP_TIMEOUT.toMillis())),
                 new ByteArrayDeserializer(),
                 new ByteArrayDeserializer());
     }

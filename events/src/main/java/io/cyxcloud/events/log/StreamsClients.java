@@ -19,7 +19,7 @@ public class StreamsClients extends DefaultKafkaClientSupplier {
     /**
  * Returns properties that limit how long a stream thread may stall in a transaction and in a rebalance. The rebalance limit, five minutes by default, is also how long a joining thread waits for an unresponsive coordinator, without heartbeats and with its stores locked.
  */
-    public static Map<String, Integer> patience(int transactionMs) {
+    public static Map<String, Integer> stallTimeouts(int transactionMs) {
         return Map.of(
                 StreamsConfig.producerPrefix(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG),
                 transactionMs,
@@ -29,6 +29,6 @@ public class StreamsClients extends DefaultKafkaClientSupplier {
 
     @Override
     public Admin getAdmin(Map<String, Object> config) {
-        return new ForgetfulAdmin(config);
+        return new RetryingOffsetsAdmin(config);
     }
 }

@@ -104,7 +104,7 @@ public record Heartbeat(
     /**
  * Returns the used bytes without deleted shards. Use this to judge how full the node is.
  */
-    public long keptBytes() {
+    public long retainedBytes() {
         return liveBytes < 0 ? usedBytes : liveBytes;
     }
 }

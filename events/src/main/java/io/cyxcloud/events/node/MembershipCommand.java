@@ -11,9 +11,9 @@ public sealed interface MembershipCommand {
     NodeId node();
 
     /**
- * A command from an operator. It is executed at most once, and its outcome is a {@link NodeEvent.OrderAnswered} with the same command id.
+ * A command from an operator. It is executed at most once, and its outcome is a {@link NodeEvent.AdminCommandDecided} with the same command id.
  */
-    sealed interface OfOperator extends MembershipCommand {
+    sealed interface AdminCommand extends MembershipCommand {
         CommandId commandId();
     }
 
@@ -22,7 +22,7 @@ public sealed interface MembershipCommand {
  * @param unusedClasses storage classes that need not be placeable on the remaining nodes
  */
     record DrainNode(CommandId commandId, NodeId node, List<String> unusedClasses, long atMs)
-            implements OfOperator {
+            implements AdminCommand {
         public DrainNode {
             unusedClasses = List.copyOf(unusedClasses);
         }
@@ -39,7 +39,7 @@ public sealed interface MembershipCommand {
             NodeId successor,
             List<String> unusedClasses,
             long atMs)
-            implements OfOperator {
+            implements AdminCommand {
         public ReplaceNode {
             unusedClasses = List.copyOf(unusedClasses);
         }
@@ -48,23 +48,23 @@ public sealed interface MembershipCommand {
     /**
  * Returns a draining node, or an offline node that still responds, to normal service.
  */
-    record CancelDrain(CommandId commandId, NodeId node, long atMs) implements OfOperator {}
+    record CancelDrain(CommandId commandId, NodeId node, long atMs) implements AdminCommand {}
 
     /**
  * Puts a node into maintenance, during which it may be unreachable without triggering repair.
- * @param forMs length of the maintenance from when the command is accepted; 1 ms to 7 days
+ * @param durationMs length of the maintenance from when the command is accepted; 1 ms to 7 days
  */
-    record MaintainNode(CommandId commandId, NodeId node, long forMs, long atMs)
-            implements OfOperator {
+    record StartMaintenance(CommandId commandId, NodeId node, long durationMs, long atMs)
+            implements AdminCommand {
         /**
  * One week. Drain the node for a longer outage.
  */
-        public static final long FOR_MS_MAX = 7L * 24 * 3_600_000;
+        public static final long DURATION_MS_MAX = 7L * 24 * 3_600_000;
 
-        public MaintainNode {
-            if (forMs < 1 || forMs > FOR_MS_MAX) {
+        public StartMaintenance {
+            if (durationMs < 1 || durationMs > DURATION_MS_MAX) {
                 throw new IllegalArgumentException(
-                        forMs + " ms of maintenance: expected 1 ms to 7 days");
+                        durationMs + " ms of maintenance: expected 1 ms to 7 days");
             }
         }
     }
@@ -72,38 +72,38 @@ public sealed interface MembershipCommand {
     /**
  * Ends a node's maintenance early and returns it to normal service.
  */
-    record EndMaintenance(CommandId commandId, NodeId node, long atMs) implements OfOperator {}
+    record EndMaintenance(CommandId commandId, NodeId node, long atMs) implements AdminCommand {}
 
     /**
  * Removes an offline or failed node that will not return.
  */
-    record RemoveNode(CommandId commandId, NodeId node, long atMs) implements OfOperator {}
+    record RemoveNode(CommandId commandId, NodeId node, long atMs) implements AdminCommand {}
 
     /**
  * An admin command that applies to the whole cluster.
  */
-    sealed interface OfCluster extends OfOperator {
+    sealed interface ForCluster extends AdminCommand {
         @Override
         default NodeId node() {
-            return NodeId.EVERY;
+            return NodeId.ALL_NODES;
         }
     }
 
     /**
  * Stops scheduling rebalancing moves. Moves in flight still complete.
  */
-    record PauseRebalance(CommandId commandId, long atMs) implements OfCluster {}
+    record PauseRebalance(CommandId commandId, long atMs) implements ForCluster {}
 
     /**
  * Resumes scheduling rebalancing moves.
  */
-    record ResumeRebalance(CommandId commandId, long atMs) implements OfCluster {}
+    record ResumeRebalance(CommandId commandId, long atMs) implements ForCluster {}
 
     /**
  * Reports that a shard client cannot reach a node. Sent once a second while the problem lasts.
  * @param reporter unique name of the reporting process
  */
-    record NoteUnreached(NodeId node, String reporter, long atMs) implements MembershipCommand {}
+    record ReportUnreachable(NodeId node, String reporter, long atMs) implements MembershipCommand {}
 
     /**
  * Reports the result of a chunk partition's scan over the shards of a draining node.
@@ -112,10 +112,10 @@ public sealed interface MembershipCommand {
  * @param shardCount shards that have no copy on a node that stays in service
  * @param bytes total size of those shards
  */
-    record NoteHoldings(
+    record ReportDrainProgress(
             NodeId node, int partition, long epoch, long shardCount, long bytes, long atMs)
             implements MembershipCommand {
-        public NoteHoldings {
+        public ReportDrainProgress {
             if (partition < 0 || shardCount < 0 || bytes < 0) {
                 throw new IllegalArgumentException(
                         "invalid drain progress: %d shards, %d bytes, partition %d".formatted(shardCount, bytes, partition));

@@ -77,7 +77,7 @@ public sealed interface NodeEvent {
     /**
  * An operator put the node into maintenance. It accepts no new shards and may be unreachable until the maintenance ends.
  */
-    record MaintenanceBegun(NodeId node, long untilMs, long atMs) implements NodeEvent {}
+    record MaintenanceStarted(NodeId node, long untilMs, long atMs) implements NodeEvent {}
 
     /**
  * The node's maintenance expired or was ended by an operator.
@@ -92,27 +92,27 @@ public sealed interface NodeEvent {
     /**
  * An event that applies to the whole cluster.
  */
-    sealed interface OfCluster extends NodeEvent {
+    sealed interface ForCluster extends NodeEvent {
         @Override
         default NodeId node() {
-            return NodeId.EVERY;
+            return NodeId.ALL_NODES;
         }
     }
 
     /**
  * An operator paused rebalancing, so no new moves are scheduled.
  */
-    record RebalancePaused(long atMs) implements OfCluster {}
+    record RebalancePaused(long atMs) implements ForCluster {}
 
     /**
  * An operator resumed rebalancing.
  */
-    record RebalanceResumed(long atMs) implements OfCluster {}
+    record RebalanceResumed(long atMs) implements ForCluster {}
 
     /**
  * The outcome of an admin command. This event itself does not change the cluster map.
- * @param refusal human-readable reason for rejecting the command; empty if it was executed
+ * @param rejection human-readable reason for rejecting the command; empty if it was executed
  */
-    record OrderAnswered(NodeId node, CommandId commandId, String refusal, long atMs)
+    record AdminCommandDecided(NodeId node, CommandId commandId, String rejection, long atMs)
             implements NodeEvent {}
 }

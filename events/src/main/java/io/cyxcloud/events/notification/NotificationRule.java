@@ -41,16 +41,16 @@ public record NotificationRule(
         return events.stream()
                         .anyMatch(mine ->
                                 other.events.stream()
-                                        .anyMatch(its -> mine.covers(its) || its.covers(mine)))
-                && (begins(prefix, other.prefix) || begins(other.prefix, prefix))
-                && (ends(suffix, other.suffix) || ends(other.suffix, suffix));
+                                        .anyMatch(theirs -> mine.covers(theirs) || theirs.covers(mine)))
+                && (hasPrefix(prefix, other.prefix) || hasPrefix(other.prefix, prefix))
+                && (hasSuffix(suffix, other.suffix) || hasSuffix(other.suffix, suffix));
     }
 
-    private static boolean begins(@Nullable String longer, @Nullable String shorter) {
+    private static boolean hasPrefix(@Nullable String longer, @Nullable String shorter) {
         return shorter == null || (longer != null && longer.startsWith(shorter));
     }
 
-    private static boolean ends(@Nullable String longer, @Nullable String shorter) {
+    private static boolean hasSuffix(@Nullable String longer, @Nullable String shorter) {
         return shorter == null || (longer != null && longer.endsWith(shorter));
     }
 }

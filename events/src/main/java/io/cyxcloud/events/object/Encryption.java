@@ -9,9 +9,9 @@ public sealed interface Encryption {
     /**
  * SSE-C: data keys are wrapped by a customer-provided key, which is never stored.
  * @param salt 16 random bytes
- * @param check 16 bytes of HKDF-SHA256 over the key and the salt, used to detect a wrong key
+ * @param keyCheck 16 bytes of HKDF-SHA256 over the key and the salt, used to detect a wrong key
  */
-    record ByClientKey(Bytes salt, Bytes check) implements Encryption {}
+    record CustomerKeyEncryption(Bytes salt, Bytes keyCheck) implements Encryption {}
 
     /**
  * SSE-KMS: data keys are wrapped by a named key of the key provider.
@@ -19,5 +19,5 @@ public sealed interface Encryption {
  * @param context encryption context in Base64, as sent by the client; empty for none
  * @param bucketKey whether an S3 bucket key was requested; only echoed to clients
  */
-    record ByNamedKey(String name, String context, boolean bucketKey) implements Encryption {}
+    record KmsEncryption(String name, String context, boolean bucketKey) implements Encryption {}
 }

@@ -8,12 +8,12 @@ public record Grant(String grantee, Permission permission) {
     /**
  * The group of all requesters, including anonymous ones. No owner id has this value.
  */
-    public static final String EVERYBODY = "AllUsers";
+    public static final String ALL_USERS = "AllUsers";
 
     /**
  * The group of all requesters with a valid signature.
  */
-    public static final String USERS = "AuthenticatedUsers";
+    public static final String AUTHENTICATED_USERS = "AuthenticatedUsers";
 
     /**
  * Amazon's log delivery group. CyxCloud does not need it to deliver bucket logs.
@@ -37,6 +37,6 @@ public record Grant(String grantee, Permission permission) {
  * Returns whether the grantee is all users or all authenticated users.
  */
     public boolean isPublic() {
-        return grantee.equals(EVERYBODY) || grantee.equals(USERS);
+        return grantee.equals(ALL_USERS) || grantee.equals(AUTHENTICATED_USERS);
     }
 }

@@ -17,7 +17,7 @@ public sealed interface ObjectBody {
     /**
  * The encrypted content of a small object, stored in the log itself.
  */
-    record Inline(WrappedKey key, Bytes sealed, long lengthBytes) implements ObjectBody {}
+    record Inline(WrappedKey key, Bytes ciphertext, long lengthBytes) implements ObjectBody {}
 
     /**
  * Content stored as streams on storage nodes: one stream for a simple PUT, or one per part for a multipart upload.

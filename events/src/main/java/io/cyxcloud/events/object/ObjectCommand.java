@@ -31,7 +31,7 @@ public sealed interface ObjectCommand {
 
     /**
  * Writes an object version.
- * @param restoredMs for a point-in-time restore, the log time of the version whose data is reused, Unix ms; 0 for new data
+ * @param restoredFromMs for a point-in-time restore, the log time of the version whose data is reused, Unix ms; 0 for new data
  */
     record CommitObject(
             CommandId commandId,
@@ -40,7 +40,7 @@ public sealed interface ObjectCommand {
             ObjectVersion version,
             WriteCondition condition,
             WriteMethod method,
-            long restoredMs)
+            long restoredFromMs)
             implements ForKey {
         /**
  * Creates a commit of new data.
@@ -106,7 +106,7 @@ public sealed interface ObjectCommand {
     /**
  * Erases data keys from both current state and history, so that not even a point-in-time read can return the data.
  * @param version the version to erase, existing or deleted; null for every version ever written under the key
- * @param by the requester, for auditing
+ * @param requestedBy the requester, for auditing
  * @param bypassGovernance whether to bypass a governance-mode retention
  */
     record EraseObject(
@@ -114,7 +114,7 @@ public sealed interface ObjectCommand {
             BucketId bucket,
             String key,
             @Nullable VersionName version,
-            String by,
+            String requestedBy,
             boolean bypassGovernance)
             implements ForVersion {}
 
@@ -142,7 +142,7 @@ public sealed interface ObjectCommand {
  * @param retention the new retention; null to remove it
  * @param bypassGovernance whether a governance-mode retention may be shortened
  */
-    record RetainObject(
+    record SetObjectRetention(
             CommandId commandId,
             BucketId bucket,
             String key,
@@ -155,7 +155,7 @@ public sealed interface ObjectCommand {
     /**
  * Sets or removes the legal hold on a version.
  */
-    record HoldObject(
+    record SetObjectLegalHold(
             CommandId commandId,
             BucketId bucket,
             String key,
@@ -166,7 +166,7 @@ public sealed interface ObjectCommand {
 
     /**
  * Replaces the ACL of a version.
- * @param only id that the version must have, because the authorization does not extend to a version written later
+ * @param expectedVersion id that the version must have, because the authorization does not extend to a version written later
  * @param acl the new ACL; null for access by the bucket owner only
  */
     record SetObjectAcl(
@@ -174,8 +174,8 @@ public sealed interface ObjectCommand {
             BucketId bucket,
             String key,
             @Nullable VersionName version,
-            VersionId only,
-            @Nullable AccessList acl,
+            VersionId expectedVersion,
+            @Nullable Acl acl,
             long atMs)
             implements ForVersion {}
 
@@ -232,7 +232,7 @@ public sealed interface ObjectCommand {
     /**
  * Fences the bucket in this partition, so that new writes are rejected. The reply reports whether the bucket is empty there.
  */
-    record SealBucket(CommandId commandId, BucketId bucket, DeletionId deletion)
+    record FenceBucket(CommandId commandId, BucketId bucket, DeletionId deletion)
             implements ForBucket {}
 
     /**
@@ -257,15 +257,15 @@ public sealed interface ObjectCommand {
     /**
  * Removes the fence if this deletion attempt set it.
  */
-    record UnsealBucket(CommandId commandId, BucketId bucket, DeletionId deletion)
+    record UnfenceBucket(CommandId commandId, BucketId bucket, DeletionId deletion)
             implements ForBucket {}
 
     /**
  * Discards all but the most recent history of the partition, so that the shards of objects deleted or overwritten earlier are deleted immediately. Existing versions are not affected, and history accumulates again afterwards.
  * @param keepMs history to keep, in ms before the log time of this command; not negative
- * @param by the requester, for auditing
+ * @param requestedBy the requester, for auditing
  */
-    record TrimHistory(CommandId commandId, long keepMs, String by) implements ObjectCommand {
+    record TrimHistory(CommandId commandId, long keepMs, String requestedBy) implements ObjectCommand {
         public TrimHistory {
             if (keepMs < 0) {
                 throw new IllegalArgumentException("keepMs " + keepMs + ": expected at least 0");
@@ -276,7 +276,7 @@ public sealed interface ObjectCommand {
     /**
  * Advances the log time of an idle partition through its broker timestamp. Has no other effect.
  */
-    record NoteTime(CommandId commandId) implements ObjectCommand {}
+    record IdleTick(CommandId commandId) implements ObjectCommand {}
 
     /**
  * Confirms that the brokers' clock is correct although it is far from log time, which then jumps to it. Has no effect unless the broker's timestamp on this command agrees with {@code timeMs}.

@@ -74,10 +74,10 @@ public sealed interface ObjectEvent {
 
     /**
  * The data keys of these versions were erased from all metadata, including history. Versions that still existed are deleted by separate events.
- * @param by the requester, for auditing
+ * @param requestedBy the requester, for auditing
  * @param atMs log time of the command, Unix ms
  */
-    record ObjectErased(BucketId bucket, String key, List<VersionId> versions, String by, long atMs)
+    record ObjectErased(BucketId bucket, String key, List<VersionId> versions, String requestedBy, long atMs)
             implements ObjectEvent {
         public ObjectErased {
             versions = List.copyOf(versions);
@@ -97,7 +97,7 @@ public sealed interface ObjectEvent {
         }
     }
 
-    record ObjectRetained(
+    record ObjectRetentionSet(
             BucketId bucket,
             String key,
             VersionId version,
@@ -106,7 +106,7 @@ public sealed interface ObjectEvent {
             long atMs)
             implements ObjectEvent {}
 
-    record ObjectHeld(
+    record ObjectLegalHoldSet(
             BucketId bucket,
             String key,
             VersionId version,
@@ -124,7 +124,7 @@ public sealed interface ObjectEvent {
             String key,
             VersionId version,
             long sequence,
-            @Nullable AccessList acl,
+            @Nullable Acl acl,
             long atMs)
             implements ObjectEvent {}
 
@@ -150,10 +150,10 @@ public sealed interface ObjectEvent {
     record UploadAborted(BucketId bucket, String key, UploadId upload, long atMs)
             implements ObjectEvent {}
 
-    record BucketSealed(BucketId bucket, DeletionId deletion, boolean empty)
+    record BucketFenced(BucketId bucket, DeletionId deletion, boolean empty)
             implements ObjectEvent {}
 
-    record BucketUnsealed(BucketId bucket, DeletionId deletion) implements ObjectEvent {}
+    record BucketUnfenced(BucketId bucket, DeletionId deletion) implements ObjectEvent {}
 
     /**
  * This partition applied new rules for the bucket.

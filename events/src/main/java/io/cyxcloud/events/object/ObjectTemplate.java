@@ -20,7 +20,7 @@ public record ObjectTemplate(
         Map<String, String> tags,
         @Nullable Retention retention,
         boolean legalHold,
-        @Nullable AccessList acl,
+        @Nullable Acl acl,
         @Nullable Encryption encryption) {
     public ObjectTemplate {
         headers = Map.copyOf(headers);

@@ -33,7 +33,7 @@ public record ObjectVersion(
         Map<String, String> tags,
         @Nullable Retention retention,
         boolean legalHold,
-        @Nullable AccessList acl,
+        @Nullable Acl acl,
         @Nullable Encryption encryption,
         Bytes partChecksums) {
     public ObjectVersion {
@@ -91,17 +91,17 @@ public record ObjectVersion(
         return Base64.getEncoder().encodeToString(checksum);
     }
 
-    public ObjectVersion withBody(ObjectBody now) {
-        return with(now, tags, retention, legalHold, acl, encryption);
+    public ObjectVersion withBody(ObjectBody value) {
+        return with(value, tags, retention, legalHold, acl, encryption);
     }
 
     /** Returns this version with another modification time, Unix ms. */
-    public ObjectVersion withModifiedMs(long now) {
+    public ObjectVersion withModifiedMs(long value) {
         return new ObjectVersion(
                 id,
                 sizeBytes,
                 etag,
-                now,
+                value,
                 storageClass,
                 headers,
                 userMetadata,
@@ -115,24 +115,24 @@ public record ObjectVersion(
                 partChecksums);
     }
 
-    public ObjectVersion withTags(Map<String, String> now) {
-        return with(body, now, retention, legalHold, acl, encryption);
+    public ObjectVersion withTags(Map<String, String> value) {
+        return with(body, value, retention, legalHold, acl, encryption);
     }
 
-    public ObjectVersion withRetention(@Nullable Retention now) {
-        return with(body, tags, now, legalHold, acl, encryption);
+    public ObjectVersion withRetention(@Nullable Retention value) {
+        return with(body, tags, value, legalHold, acl, encryption);
     }
 
-    public ObjectVersion withLegalHold(boolean now) {
-        return with(body, tags, retention, now, acl, encryption);
+    public ObjectVersion withLegalHold(boolean value) {
+        return with(body, tags, retention, value, acl, encryption);
     }
 
-    public ObjectVersion withAcl(@Nullable AccessList now) {
-        return with(body, tags, retention, legalHold, now, encryption);
+    public ObjectVersion withAcl(@Nullable Acl value) {
+        return with(body, tags, retention, legalHold, value, encryption);
     }
 
-    public ObjectVersion withEncryption(@Nullable Encryption now) {
-        return with(body, tags, retention, legalHold, acl, now);
+    public ObjectVersion withEncryption(@Nullable Encryption value) {
+        return with(body, tags, retention, legalHold, acl, value);
     }
 
     private ObjectVersion with(
@@ -140,7 +140,7 @@ public record ObjectVersion(
             Map<String, String> newTags,
             @Nullable Retention newRetention,
             boolean newHold,
-            @Nullable AccessList newAcl,
+            @Nullable Acl newAcl,
             @Nullable Encryption newEncryption) {
         return new ObjectVersion(
                 id,

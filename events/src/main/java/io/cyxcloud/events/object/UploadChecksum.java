@@ -11,7 +11,7 @@ public record UploadChecksum(String algorithm, ChecksumType type) {
     private static final Set<String> COMPOSITE = Set.of("CRC32", "CRC32C", "SHA1", "SHA256");
 
     public UploadChecksum {
-        if (!isPossible(algorithm, type)) {
+        if (!isSupported(algorithm, type)) {
             throw new IllegalArgumentException(algorithm + " does not support checksum type " + type);
         }
     }
@@ -19,7 +19,7 @@ public record UploadChecksum(String algorithm, ChecksumType type) {
     /**
  * Returns whether S3 supports the combination. SHA checksums are always composite, and CRC64NVME is always full-object.
  */
-    public static boolean isPossible(String algorithm, ChecksumType type) {
+    public static boolean isSupported(String algorithm, ChecksumType type) {
         return switch (type) {
             case FULL_OBJECT -> FULL.contains(algorithm);
             case COMPOSITE -> COMPOSITE.contains(algorithm);

@@ -13,7 +13,7 @@ public record HeldShard(ShardId shard, ShardState state, boolean released, int s
     /**
  * Returns whether the metadata expects the node to have this shard.
  */
-    public boolean counts() {
+    public boolean isExpected() {
         return state == ShardState.STORED && !released;
     }
 }

@@ -10,15 +10,15 @@ public sealed interface IdentityReply {
     /**
  * The replies in the unions of the original schemas. Older software could not read those unions if they gained a branch.
  */
-    sealed interface Closed extends IdentityReply {}
+    sealed interface LegacyReply extends IdentityReply {}
 
     /**
  * A command about a user or its access keys succeeded.
  * @param user the user after the command; for a deletion, its last state
  */
-    record IdentityDone(UserRow user) implements Closed {}
+    record IdentityDone(UserRow user) implements LegacyReply {}
 
-    record IdentityRejected(IdentityRejection reason, String detail) implements Closed {}
+    record IdentityRejected(IdentityRejection reason, String detail) implements LegacyReply {}
 
     /**
  * A command about policies, groups or roles succeeded.

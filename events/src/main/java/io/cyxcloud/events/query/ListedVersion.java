@@ -29,13 +29,13 @@ public record ListedVersion(
  * Returns the S3 version id.
  */
     public VersionName name() {
-        return nullVersion ? new NullVersion() : place();
+        return nullVersion ? new NullVersion() : position();
     }
 
     /**
  * Returns the position among the key's versions. A listing can resume there even if the version has been deleted.
  */
-    public VersionName place() {
+    public VersionName position() {
         return new ExactVersion(sequence, id);
     }
 }

@@ -26,7 +26,7 @@ public sealed interface MetadataQuery {
     /**
  * A query about buckets, which are all in one partition.
  */
-    sealed interface OfBuckets extends MetadataQuery {
+    sealed interface BucketTableQuery extends MetadataQuery {
         @Override
         default MetadataTable table() {
             return MetadataTable.BUCKETS;
@@ -41,7 +41,7 @@ public sealed interface MetadataQuery {
     /**
  * A query about objects or multipart uploads.
  */
-    sealed interface OfObjects extends MetadataQuery {
+    sealed interface ObjectTableQuery extends MetadataQuery {
         @Override
         default MetadataTable table() {
             return MetadataTable.OBJECTS;
@@ -51,7 +51,7 @@ public sealed interface MetadataQuery {
     /**
  * A query about IAM entities or access keys, which are all in one partition.
  */
-    sealed interface OfIdentity extends MetadataQuery {
+    sealed interface IdentityTableQuery extends MetadataQuery {
         @Override
         default MetadataTable table() {
             return MetadataTable.IDENTITY;
@@ -66,14 +66,14 @@ public sealed interface MetadataQuery {
     /**
  * Requests all users, sorted by name.
  */
-    record FindUsers() implements OfIdentity {}
+    record FindUsers() implements IdentityTableQuery {}
 
     /**
  * Requests one page of IAM entities of one kind, sorted by name.
  * @param from inclusive start name, which need not exist
  * @param countMax page size, 1 to 500
  */
-    record FindEntities(EntityKind kind, String from, int countMax) implements OfIdentity {
+    record FindEntities(EntityKind kind, String from, int countMax) implements IdentityTableQuery {
         public static final int COUNT_MAX = 500;
 
         public FindEntities {
@@ -86,9 +86,9 @@ public sealed interface MetadataQuery {
     /**
  * Requests the outcome of the identity command at an offset.
  */
-    record FindIdentityOutcome(long offset, CommandId commandId) implements OfIdentity {}
+    record FindIdentityOutcome(long offset, CommandId commandId) implements IdentityTableQuery {}
 
-    record FindBucket(String name) implements OfBuckets {}
+    record FindBucket(String name) implements BucketTableQuery {}
 
     /**
  * Requests one page of buckets, sorted by name.
@@ -98,7 +98,7 @@ public sealed interface MetadataQuery {
  * @param countMax page size, 0 (count only) to 10,000
  */
     record FindBuckets(String prefix, String after, @Nullable String owner, int countMax)
-            implements OfBuckets {
+            implements BucketTableQuery {
         public static final int COUNT_MAX = 10_000;
 
         public FindBuckets {
@@ -118,19 +118,19 @@ public sealed interface MetadataQuery {
     /**
  * Requests the outcome of the bucket command at an offset.
  */
-    record FindBucketOutcome(long offset, CommandId commandId, String name) implements OfBuckets {}
+    record FindBucketOutcome(long offset, CommandId commandId, String name) implements BucketTableQuery {}
 
     /**
  * Requests a configuration document of a bucket.
  */
-    record FindSetting(String name, BucketSetting setting) implements OfBuckets {}
+    record FindSetting(String name, BucketSetting setting) implements BucketTableQuery {}
 
     /**
  * Requests one version of a key.
  * @param version the version to find; null for the current version
  */
     record FindObject(int partition, BucketId bucket, String key, @Nullable VersionName version)
-            implements OfObjects {
+            implements ObjectTableQuery {
         /**
  * Creates a query for the current version.
  */
@@ -144,28 +144,28 @@ public sealed interface MetadataQuery {
  * @param timeMs log time to read at, Unix ms
  */
     record FindObjectAsOf(int partition, BucketId bucket, String key, long timeMs)
-            implements OfObjects {}
+            implements ObjectTableQuery {}
 
     /**
  * Requests the extent of the partition's retained history.
  */
-    record FindHistory(int partition) implements OfObjects {}
+    record FindHistory(int partition) implements ObjectTableQuery {}
 
     /**
  * Requests one page of the partition's objects as of a point in time.
  * @param timeMs log time to read at, Unix ms
  */
-    record ListObjectsAsOf(int partition, ListQuery query, long timeMs) implements OfObjects {}
+    record ListObjectsAsOf(int partition, ListQuery query, long timeMs) implements ObjectTableQuery {}
 
     /**
  * Requests one page of the partition's object versions.
  */
-    record ListVersions(int partition, VersionsQuery query) implements OfObjects {}
+    record ListVersions(int partition, VersionsQuery query) implements ObjectTableQuery {}
 
     /**
  * Requests one page of the partition's objects.
  */
-    record ListObjects(int partition, ListQuery query) implements OfObjects {}
+    record ListObjects(int partition, ListQuery query) implements ObjectTableQuery {}
 
     record FindParts(
             int partition,
@@ -174,12 +174,12 @@ public sealed interface MetadataQuery {
             UploadId upload,
             int afterPart,
             int partsMax)
-            implements OfObjects {}
+            implements ObjectTableQuery {}
 
     /**
  * Requests one page of the partition's multipart uploads.
  */
-    record ListUploads(int partition, UploadsQuery query) implements OfObjects {}
+    record ListUploads(int partition, UploadsQuery query) implements ObjectTableQuery {}
 
     /**
  * Requests the outcome of the object command at an offset.
@@ -187,7 +187,7 @@ public sealed interface MetadataQuery {
  */
     record FindObjectOutcome(
             int partition, long offset, CommandId commandId, BucketId bucket, String key)
-            implements OfObjects {}
+            implements ObjectTableQuery {}
 
     record FindChunks(int partition, StreamId stream, int firstChunk, int chunkCount)
             implements MetadataQuery {
@@ -231,7 +231,7 @@ public sealed interface MetadataQuery {
  * Requests the combined size of some buckets in the partition.
  * @param buckets bucket ids, at most 1,000
  */
-    record FindStoredSize(int partition, List<BucketId> buckets) implements OfObjects {
+    record FindStoredSize(int partition, List<BucketId> buckets) implements ObjectTableQuery {
         public static final int BUCKETS_MAX = 1_000;
 
         public FindStoredSize {

@@ -59,9 +59,9 @@ public sealed interface ObjectReply {
                     null);
         }
 
-        public ObjectWritten withExpiry(@Nullable Expiry now) {
+        public ObjectWritten withExpiry(@Nullable Expiry newExpiry) {
             return new ObjectWritten(
-                    version, etag, sizeBytes, modifiedMs, checksums, name, encryption, now);
+                    version, etag, sizeBytes, modifiedMs, checksums, name, encryption, newExpiry);
         }
     }
 
@@ -92,7 +92,7 @@ public sealed interface ObjectReply {
  * The bucket is now fenced in this partition.
  * @param empty whether the bucket has no objects or uploads in this partition
  */
-    record PartitionSealed(boolean empty) implements ObjectReply {}
+    record PartitionFenced(boolean empty) implements ObjectReply {}
 
     /**
  * The object command was rejected and had no effect.

@@ -2,10 +2,10 @@ package io.cyxcloud.events.query;
 
 /**
  * A partition and the address of the instance that serves it.
- * @param current whether the instance is in contact with the brokers; if not, it may have lost the partition and serves only queries that allow stale results
- * @param applied last offset that the instance applied, or -1 if unknown; if two instances claim a partition, the higher offset wins
+ * @param connected whether the instance is in contact with the brokers; if not, it may have lost the partition and serves only queries that allow stale results
+ * @param appliedOffset last offset that the instance applied, or -1 if unknown; if two instances claim a partition, the higher offset wins
  */
-public record OwnedPartition(int partition, String host, int port, boolean current, long applied) {
+public record OwnedPartition(int partition, String host, int port, boolean connected, long appliedOffset) {
     /**
  * Creates an entry for an instance of which only the address is known.
  */

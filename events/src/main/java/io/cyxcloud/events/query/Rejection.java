@@ -7,7 +7,7 @@ public enum Rejection {
     /**
  * A bucket deletion has fenced the partition. The metadata client handles this, so its callers never see it.
  */
-    BUCKET_SEALED,
+    BUCKET_FENCED,
     NO_SUCH_UPLOAD,
     /**
  * A listed part does not exist or has a different ETag.

@@ -15,7 +15,7 @@ public sealed interface RepairCommand {
  * @param shard the first shard to rebuild
  * @param target node that should store the first shard
  * @param attempt attempt number, starting at 1
- * @param more the other shards to rebuild and their target nodes
+ * @param additionalTargets the other shards to rebuild and their target nodes
  * @param leaseEndMs time after which another attempt may be scheduled, by the decider's clock, Unix ms
  */
     record RepairScheduled(
@@ -24,11 +24,11 @@ public sealed interface RepairCommand {
             String reason,
             int attempt,
             long atMs,
-            List<ShardTarget> more,
+            List<ShardTarget> additionalTargets,
             long leaseEndMs)
             implements RepairCommand {
         public RepairScheduled {
-            more = List.copyOf(more);
+            additionalTargets = List.copyOf(additionalTargets);
         }
 
         /**
@@ -59,7 +59,7 @@ public sealed interface RepairCommand {
         public List<ShardTarget> targets() {
             List<ShardTarget> all = new ArrayList<>();
             all.add(new ShardTarget(shard.index(), target));
-            all.addAll(more);
+            all.addAll(additionalTargets);
             return all;
         }
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param holders shard holders, sorted by index and then by node; for a released chunk, those that have not yet confirmed deletion
  * @param storedMax highest number of shards stored at one time
  * @param released whether the shards are being deleted; irreversible
- * @param told health last emitted in a chunk event; null before the write quorum, while shards are in flight with none missing, and after release
+ * @param emittedHealth health last emitted in a chunk event; null before the write quorum, while shards are in flight with none missing, and after release
  * @param overdue whether the chunk is committed and past its acknowledgement deadline, so that shards without any event count as missing; reset once there are none and the quorum was reached
  * @param move the most recently requested shard move, regardless of its outcome; null if none
  */
@@ -20,7 +20,7 @@ public record ChunkRow(
         List<ShardHolder> holders,
         int storedMax,
         boolean released,
-        @Nullable ChunkHealth told,
+        @Nullable ChunkHealth emittedHealth,
         boolean overdue,
         @Nullable ShardMove move) {
     public static final ChunkRow EMPTY = new ChunkRow(null, List.of(), 0, false, null, false);
@@ -40,9 +40,9 @@ public record ChunkRow(
             List<ShardHolder> holders,
             int storedMax,
             boolean released,
-            @Nullable ChunkHealth told,
+            @Nullable ChunkHealth emittedHealth,
             boolean overdue) {
-        this(shape, holders, storedMax, released, told, overdue, null);
+        this(shape, holders, storedMax, released, emittedHealth, overdue, null);
     }
 
     /**
@@ -52,19 +52,19 @@ public record ChunkRow(
         return holders.stream().map(ShardHolder::node).distinct().toList();
     }
 
-    public ChunkRow withTold(@Nullable ChunkHealth health) {
+    public ChunkRow withEmittedHealth(@Nullable ChunkHealth health) {
         return new ChunkRow(shape, holders, storedMax, released, health, overdue, move);
     }
 
-    public ChunkRow withHolders(List<ShardHolder> now) {
-        return new ChunkRow(shape, now, storedMax, released, told, overdue, move);
+    public ChunkRow withHolders(List<ShardHolder> value) {
+        return new ChunkRow(shape, value, storedMax, released, emittedHealth, overdue, move);
     }
 
-    public ChunkRow withOverdue(boolean now) {
-        return new ChunkRow(shape, holders, storedMax, released, told, now, move);
+    public ChunkRow withOverdue(boolean value) {
+        return new ChunkRow(shape, holders, storedMax, released, emittedHealth, value, move);
     }
 
-    public ChunkRow withMove(ShardMove now) {
-        return new ChunkRow(shape, holders, storedMax, released, told, overdue, now);
+    public ChunkRow withMove(ShardMove value) {
+        return new ChunkRow(shape, holders, storedMax, released, emittedHealth, overdue, value);
     }
 }

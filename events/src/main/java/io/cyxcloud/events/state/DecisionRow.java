@@ -5,13 +5,13 @@ import io.cyxcloud.events.query.IdentityReply;
 /**
  * The stored outcome of a recent identity command. A retry receives the same reply.
  */
-public sealed interface DecisionRow permits DecidedRow, DecidedEntityRow {
+public sealed interface DecisionRow permits UserDecisionRow, EntityDecisionRow {
     IdentityReply reply();
 
     static DecisionRow of(IdentityReply reply) {
         return switch (reply) {
-            case IdentityReply.Closed closed -> new DecidedRow(closed);
-            case IdentityReply.EntityDone done -> new DecidedEntityRow(done);
+            case IdentityReply.LegacyReply closed -> new UserDecisionRow(closed);
+            case IdentityReply.EntityDone done -> new EntityDecisionRow(done);
         };
     }
 }

@@ -78,7 +78,7 @@ public record EntityRow(
         return with(inline, attached, names);
     }
 
-    public boolean isBare() {
+    public boolean hasNoPoliciesOrGroups() {
         return inline.isEmpty() && attached.isEmpty() && groups.isEmpty();
     }
 

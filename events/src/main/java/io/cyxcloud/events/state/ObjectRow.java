@@ -51,8 +51,8 @@ public record ObjectRow(
         return version.modifiedMs();
     }
 
-    public ObjectRow withVersion(ObjectVersion now) {
-        return new ObjectRow(now, lastCommand, fromUpload, sequence, nullVersion, sinceMs);
+    public ObjectRow withVersion(ObjectVersion newVersion) {
+        return new ObjectRow(newVersion, lastCommand, fromUpload, sequence, nullVersion, sinceMs);
     }
 
     public ObjectRow withSince(long nowMs) {

@@ -1,6 +1,6 @@
 package io.cyxcloud.events.state;
 
-import io.cyxcloud.events.chunk.ChunkSurvey;
+import io.cyxcloud.events.chunk.ChunkLayout;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.value.NodeId;
 import java.util.BitSet;
@@ -11,28 +11,28 @@ import org.jspecify.annotations.Nullable;
 /**
  * The repair state of a chunk that is degraded or has draining shards. Times are Unix ms.
  * @param missing indexes of the missing shards, from the latest ChunkDegraded
- * @param leftCount number of available shards
+ * @param availableCount number of available shards
  * @param sinceMs time at which shards were first reported missing, Unix ms
  * @param dueMs time of the next evaluation, Unix ms; 0 to wait for the next event
  * @param attempts repair commands sent since a shard last came back
- * @param underWay the repair command in flight; null if none
- * @param answered shard indexes of that command whose outcome is known
- * @param failed target nodes that did not receive their shard in recent attempts
+ * @param inFlight the repair command in flight; null if none
+ * @param finishedShards shard indexes of that command whose outcome is known
+ * @param failedNodes target nodes that did not receive their shard in recent attempts
  * @param notBeforeMs end of the backoff after a failed attempt, Unix ms
- * @param leaving indexes of the shards to copy off draining nodes
+ * @param draining indexes of the shards to copy off draining nodes
  */
 public record RepairRow(
         List<Integer> missing,
-        int leftCount,
-        ChunkSurvey survey,
+        int availableCount,
+        ChunkLayout layout,
         long sinceMs,
         long dueMs,
         int attempts,
-        @Nullable RepairScheduled underWay,
-        List<Integer> answered,
-        List<NodeId> failed,
+        @Nullable RepairScheduled inFlight,
+        List<Integer> finishedShards,
+        List<NodeId> failedNodes,
         long notBeforeMs,
-        List<Integer> leaving) {
+        List<Integer> draining) {
     /**
  * Time within which a node's acknowledgement almost always reaches the chunk's row.
  */
@@ -40,18 +40,18 @@ public record RepairRow(
 
     public RepairRow {
         missing = List.copyOf(missing);
-        answered = List.copyOf(answered);
-        failed = List.copyOf(failed);
-        leaving = List.copyOf(leaving);
+        finishedShards = List.copyOf(finishedShards);
+        failedNodes = List.copyOf(failedNodes);
+        draining = List.copyOf(draining);
     }
 
     /**
  * Creates the row for a newly reported chunk, due immediately.
  */
     public static RepairRow of(
-            List<Integer> missing, int leftCount, ChunkSurvey survey, long sinceMs, long nowMs) {
+            List<Integer> missing, int availableCount, ChunkLayout layout, long sinceMs, long nowMs) {
         return new RepairRow(
-                missing, leftCount, survey, sinceMs, nowMs, 0, null, List.of(), List.of(), 0,
+                missing, availableCount, layout, sinceMs, nowMs, 0, null, List.of(), List.of(), 0,
                 List.of());
     }
 
@@ -61,23 +61,23 @@ public record RepairRow(
  * <p>If fewer shards are available than before, any backoff is shortened to the time that the last attempt's acknowledgements need to arrive. Until then, the nodes that received those shards still look free.
  * 
  * <p>The attempt count resets if a shard came back, or if another shard was lost while a command is in flight. {@code sinceMs} resets if all previously missing shards came back.
- * @param toldMs time of the event, Unix ms
+ * @param eventMs time of the event, Unix ms
  */
-    public RepairRow withWord(
-            List<Integer> nowMissing, int nowLeft, ChunkSurvey nowSurvey, long toldMs, long nowMs) {
-        boolean isNews =
-                !nowMissing.containsAll(missing) || (underWay != null && nowLeft < leftCount);
+    public RepairRow withHealth(
+            List<Integer> newMissing, int newAvailableCount, ChunkLayout newLayout, long eventMs, long nowMs) {
+        boolean resetAttempts =
+                !newMissing.containsAll(missing) || (inFlight != null && newAvailableCount < availableCount);
         return new RepairRow(
-                nowMissing,
-                nowLeft,
-                nowSurvey,
-                Collections.disjoint(missing, nowMissing) ? toldMs : sinceMs,
+                newMissing,
+                newAvailableCount,
+                newLayout,
+                Collections.disjoint(missing, newMissing) ? eventMs : sinceMs,
                 nowMs,
-                isNews ? 0 : attempts,
-                underWay,
-                answered,
-                failed,
-                nowLeft < leftCount
+                resetAttempts ? 0 : attempts,
+                inFlight,
+                finishedShards,
+                failedNodes,
+                newAvailableCount < availableCount
                         ? Math.min(notBeforeMs, nowMs + ACKNOWLEDGED_WITHIN_MS)
                         : notBeforeMs,
                 List.of());
@@ -86,48 +86,48 @@ public record RepairRow(
     /**
  * Sets the shards to copy off draining nodes and makes the row due immediately. The attempt count resets if a previously draining shard is no longer listed.
  */
-    public RepairRow withLeaving(
-            List<Integer> nowLeaving, int nowLeft, ChunkSurvey nowSurvey, long nowMs) {
+    public RepairRow withDraining(
+            List<Integer> newDraining, int newAvailableCount, ChunkLayout newLayout, long nowMs) {
         return new RepairRow(
                 missing,
-                nowLeft,
-                nowSurvey,
+                newAvailableCount,
+                newLayout,
                 sinceMs,
                 nowMs,
-                nowLeaving.containsAll(leaving) ? attempts : 0,
-                underWay,
-                answered,
-                failed,
+                newDraining.containsAll(draining) ? attempts : 0,
+                inFlight,
+                finishedShards,
+                failedNodes,
                 notBeforeMs,
-                nowLeaving);
+                newDraining);
     }
 
     /**
  * Returns the indexes of the shards that are stored on some node and not missing.
  */
-    public BitSet left() {
-        BitSet left = new BitSet();
-        for (ShardHolder holder : survey.holders()) {
+    public BitSet availableShards() {
+        BitSet available = new BitSet();
+        for (ShardHolder holder : layout.holders()) {
             if (holder.state() == ShardState.STORED) {
-                left.set(holder.index());
+                available.set(holder.index());
             }
         }
-        missing.forEach(left::clear);
-        return left;
+        missing.forEach(available::clear);
+        return available;
     }
 
     /**
  * Returns the missing shards that can be rebuilt. These are all of them if the chunk is decodable, and otherwise those that are the only loss in their local group.
  */
     public List<Integer> rebuildable() {
-        BitSet left = left();
-        return survey.scheme().isDecodable(left)
+        BitSet available = availableShards();
+        return layout.scheme().isDecodable(available)
                 ? missing
                 : missing.stream()
                         .filter(index ->
-                                survey.scheme()
+                                layout.scheme()
                                         .family()
-                                        .sources(index, new BitSet(), left)
+                                        .sources(index, new BitSet(), available)
                                         .isPresent())
                         .toList();
     }
@@ -135,16 +135,16 @@ public record RepairRow(
     public RepairRow withDue(long ms) {
         return new RepairRow(
                 missing,
-                leftCount,
-                survey,
+                availableCount,
+                layout,
                 sinceMs,
                 ms,
                 attempts,
-                underWay,
-                answered,
-                failed,
+                inFlight,
+                finishedShards,
+                failedNodes,
                 notBeforeMs,
-                leaving);
+                draining);
     }
 
     /**
@@ -153,51 +153,51 @@ public record RepairRow(
     public RepairRow withSent(RepairScheduled command) {
         return new RepairRow(
                 missing,
-                leftCount,
-                survey,
+                availableCount,
+                layout,
                 sinceMs,
                 command.leaseEndMs(),
                 attempts + 1,
                 command,
                 List.of(),
-                failed,
+                failedNodes,
                 notBeforeMs,
-                leaving);
+                draining);
     }
 
     /**
  * Records the shards of the in-flight command whose outcome is known.
  */
-    public RepairRow withAnswered(List<Integer> indexes, List<NodeId> nowFailed) {
+    public RepairRow withFinishedShards(List<Integer> indexes, List<NodeId> newFailedNodes) {
         return new RepairRow(
                 missing,
-                leftCount,
-                survey,
+                availableCount,
+                layout,
                 sinceMs,
                 dueMs,
                 attempts,
-                underWay,
+                inFlight,
                 indexes,
-                nowFailed,
+                newFailedNodes,
                 notBeforeMs,
-                leaving);
+                draining);
     }
 
     /**
  * Records that the in-flight command has ended.
  */
-    public RepairRow withEnded(List<NodeId> nowFailed, long pausedUntilMs, long nextMs) {
+    public RepairRow withEnded(List<NodeId> newFailedNodes, long backoffUntilMs, long nextMs) {
         return new RepairRow(
                 missing,
-                leftCount,
-                survey,
+                availableCount,
+                layout,
                 sinceMs,
                 nextMs,
                 attempts,
                 null,
                 List.of(),
-                nowFailed,
-                pausedUntilMs,
-                leaving);
+                newFailedNodes,
+                backoffUntilMs,
+                draining);
     }
 }

@@ -26,12 +26,12 @@ public record ShardHolder(
     /**
  * Returns a copy with a state reported by the node or a reader. This clears a pending retirement.
  */
-    public ShardHolder withState(ShardState now) {
-        return new ShardHolder(index, node, assigned, now, false);
+    public ShardHolder withState(ShardState value) {
+        return new ShardHolder(index, node, assigned, value, false);
     }
 
-    public ShardHolder withAssigned(boolean now) {
-        return new ShardHolder(index, node, now, state, retired);
+    public ShardHolder withAssigned(boolean value) {
+        return new ShardHolder(index, node, value, state, retired);
     }
 
     /**

@@ -16,7 +16,7 @@ import java.util.List;
  * @param nextChunk index at which the scan of a released stream's chunks resumes
  * @param dueMs time of the next evaluation, as stored in the due-time index, Unix ms
  * @param nodes all nodes in the stream's chunk rows, sorted, as stored in the node-to-stream index
- * @param tellingCount consecutive rounds of delete commands sent for the remaining shards
+ * @param deleteRoundCount consecutive rounds of delete commands sent for the remaining shards
  */
 public record StreamRow(
         List<OwnerId> owners,
@@ -30,7 +30,7 @@ public record StreamRow(
         int nextChunk,
         long dueMs,
         List<NodeId> nodes,
-        int tellingCount) {
+        int deleteRoundCount) {
     public static final StreamRow EMPTY =
             new StreamRow(
                     List.of(), List.of(), 0, 0, false, 0, 0, StreamPhase.KEPT, 0, 0, List.of(), 0);
@@ -41,8 +41,8 @@ public record StreamRow(
         nodes = List.copyOf(nodes);
     }
 
-    public StreamRow withNodes(List<NodeId> now) {
-        return with(dueMs, now);
+    public StreamRow withNodes(List<NodeId> updatedNodes) {
+        return with(dueMs, updatedNodes);
     }
 
     public StreamRow withDue(long ms) {
@@ -62,7 +62,7 @@ public record StreamRow(
                 nextChunk,
                 dueMs,
                 nodes,
-                tellingCount);
+                deleteRoundCount);
     }
 
     private StreamRow with(long newDueMs, List<NodeId> newNodes) {
@@ -78,6 +78,6 @@ public record StreamRow(
                 nextChunk,
                 newDueMs,
                 newNodes,
-                tellingCount);
+                deleteRoundCount);
     }
 }

@@ -60,7 +60,7 @@ public final class TlsSnapshot {
         List<Object> stamps = stamps(files);
         try {
             List<X509Certificate> chain = certificates(files.certificate());
-            PrivateKey key = keyOf(files, chain.getFirst().getPublicKey());
+            PrivateKey key = readKey(files, chain.getFirst().getPublicKey());
             X509Certificate authority = certificates(files.authority()).getFirst();
             return new TlsSnapshot(files, stamps, chain, key, authority, revoked(files, authority));
         } catch (GeneralSecurityException | IllegalArgumentException e) {
@@ -78,7 +78,7 @@ public final class TlsSnapshot {
     /**
  * Returns the process's own certificate.
  */
-    public X509Certificate own() {
+    public X509Certificate certificate() {
         return chain.getFirst();
     }
 
@@ -110,7 +110,7 @@ public final class TlsSnapshot {
     /**
  * Returns the path of the CA's revocation list.
  */
-    public static Path revocations(TlsFiles files) {
+    public static Path revocationListPath(TlsFiles files) {
         String name = String.valueOf(files.authority().getFileName());
         int dot = name.lastIndexOf('.');
         return files.authority().resolveSibling((dot < 0 ? name : name.substring(0, dot)) + ".crl");
@@ -119,7 +119,7 @@ public final class TlsSnapshot {
     private static List<Object> stamps(TlsFiles files) throws IOException {
         List<Object> stamps = new ArrayList<>();
         for (Path file :
-                List.of(files.certificate(), files.key(), files.authority(), revocations(files))) {
+                List.of(files.certificate(), files.key(), files.authority(), revocationListPath(files))) {
             if (Files.exists(file)) {
                 var attributes = Files.readAttributes(file, BasicFileAttributes.class);
                 stamps.add(attributes.lastModifiedTime());
@@ -143,7 +143,7 @@ public final class TlsSnapshot {
         return found.stream().map(X509Certificate.class::cast).toList();
     }
 
-    private static PrivateKey keyOf(TlsFiles files, PublicKey certified)
+    private static PrivateKey readKey(TlsFiles files, PublicKey certified)
             throws IOException, GeneralSecurityException {
         String pem = Files.readString(files.key()).replaceAll("-----[A-Z ]+-----|\\s", "");
         var encoded = new PKCS8EncodedKeySpec(Base64.getDecoder().decode(pem));
@@ -165,7 +165,7 @@ public final class TlsSnapshot {
 
     private static Set<BigInteger> revoked(TlsFiles files, X509Certificate authority)
             throws IOException, GeneralSecurityException {
-        Path file = revocations(files);
+        Path file = revocationListPath(files);
         if (!Files.exists(file)) {
             return Set.of();
         }

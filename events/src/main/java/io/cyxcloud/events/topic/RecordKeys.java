@@ -57,7 +57,7 @@ public final class RecordKeys {
             case ObjectCommand.ForKey command -> ofObject(command.bucket(), command.key());
             case PlacementEvent event -> ofStream(event.chunk().stream());
             case ShardEvent event -> ofStream(event.shard().chunk().stream());
-            case StreamEvent.OfStream event -> ofStream(event.stream());
+            case StreamEvent.ForStream event -> ofStream(event.stream());
             case ChunkEvent event -> ofStream(event.chunk().stream());
             case RepairEvent event -> ofStream(event.shard().chunk().stream());
             default -> null;

@@ -3,14 +3,14 @@ package io.cyxcloud.events.topic;
 /**
  * An entry of the topic catalogue.
  * @param name topic name on the broker
- * @param about human-readable description of the contents
+ * @param description human-readable description of the contents
  * @param valueType the sealed type or record of the values, which {@code EventSerde} encodes
- * @param spread partitioning scheme, which selects one of the configured partition counts
- * @param kept how long records are retained
+ * @param partitioning partitioning scheme, which selects one of the configured partition counts
+ * @param retention how long records are retained
  */
-public record Topic<T>(String name, String about, Class<T> valueType, Spread spread, Kept kept) {
+public record Topic<T>(String name, String description, Class<T> valueType, Partitioning partitioning, TopicRetention retention) {
     /** How a topic is partitioned. */
-    public enum Spread {
+    public enum Partitioning {
         /**
  * A single partition, which gives a total order.
  */
@@ -28,7 +28,7 @@ public record Topic<T>(String name, String about, Class<T> valueType, Spread spr
     /**
  * How long records are retained.
  */
-    public enum Kept {
+    public enum TopicRetention {
         FOREVER,
         DAYS
     }

@@ -22,8 +22,8 @@ import io.cyxcloud.events.quarantine.QuarantineEvent;
 import io.cyxcloud.events.repair.RepairCommand;
 import io.cyxcloud.events.repair.RepairEvent;
 import io.cyxcloud.events.settlement.SettlementEvent;
-import io.cyxcloud.events.topic.Topic.Kept;
-import io.cyxcloud.events.topic.Topic.Spread;
+import io.cyxcloud.events.topic.Topic.TopicRetention;
+import io.cyxcloud.events.topic.Topic.Partitioning;
 import io.cyxcloud.events.usage.UsageEvent;
 import io.cyxcloud.events.value.ClusterMap;
 import java.util.List;
@@ -45,177 +45,177 @@ public final class Topics {
                     "cyx.bucket-commands",
                     "create and delete buckets",
                     BucketCommand.class,
-                    Spread.ONE,
-                    Kept.FOREVER);
+                    Partitioning.ONE,
+                    TopicRetention.FOREVER);
     public static final Topic<BucketEvent> BUCKET_EVENTS =
             new Topic<>(
                     "cyx.bucket-events",
                     "buckets created and deleted",
                     BucketEvent.class,
-                    Spread.ONE,
-                    Kept.FOREVER);
+                    Partitioning.ONE,
+                    TopicRetention.FOREVER);
     public static final Topic<ObjectCommand> OBJECT_COMMANDS =
             new Topic<>(
                     "cyx.object-commands",
                     "commit, delete, multipart and fence commands",
                     ObjectCommand.class,
-                    Spread.OBJECTS,
-                    Kept.FOREVER);
+                    Partitioning.OBJECTS,
+                    TopicRetention.FOREVER);
     public static final Topic<ObjectEvent> OBJECT_EVENTS =
             new Topic<>(
                     "cyx.object-events",
                     "changes to objects and uploads",
                     ObjectEvent.class,
-                    Spread.OBJECTS,
-                    Kept.FOREVER);
+                    Partitioning.OBJECTS,
+                    TopicRetention.FOREVER);
     public static final Topic<PlacementEvent> PLACEMENTS =
             new Topic<>(
                     "cyx.placements",
                     "shard assignments and moves",
                     PlacementEvent.class,
-                    Spread.CHUNKS,
-                    Kept.FOREVER);
+                    Partitioning.CHUNKS,
+                    TopicRetention.FOREVER);
     public static final Topic<ShardEvent> SHARD_EVENTS =
             new Topic<>(
                     "cyx.shard-events",
                     "shards stored, missing, corrupt, deleted, retired",
                     ShardEvent.class,
-                    Spread.CHUNKS,
-                    Kept.FOREVER);
+                    Partitioning.CHUNKS,
+                    TopicRetention.FOREVER);
     public static final Topic<ChunkEvent> CHUNK_EVENTS =
             new Topic<>(
                     "cyx.chunk-events",
                     "chunks with quorum, complete, degraded, lost, released",
                     ChunkEvent.class,
-                    Spread.CHUNKS,
-                    Kept.FOREVER);
+                    Partitioning.CHUNKS,
+                    TopicRetention.FOREVER);
     public static final Topic<StreamEvent> STREAM_EVENTS =
             new Topic<>(
                     "cyx.stream-events",
                     "stream references, releases and watermarks",
                     StreamEvent.class,
-                    Spread.CHUNKS,
-                    Kept.FOREVER);
+                    Partitioning.CHUNKS,
+                    TopicRetention.FOREVER);
     public static final Topic<NodeCommand> NODE_COMMANDS =
             new Topic<>(
                     "cyx.node-commands",
                     "shards to delete",
                     NodeCommand.class,
-                    Spread.NODES,
-                    Kept.DAYS);
+                    Partitioning.NODES,
+                    TopicRetention.DAYS);
     public static final Topic<Heartbeat> HEARTBEATS =
             new Topic<>(
                     "cyx.heartbeats",
                     "one heartbeat per node per second",
                     Heartbeat.class,
-                    Spread.ONE,
-                    Kept.DAYS);
+                    Partitioning.ONE,
+                    TopicRetention.DAYS);
     public static final Topic<MembershipCommand> MEMBERSHIP_COMMANDS =
             new Topic<>(
                     "cyx.membership-commands",
                     "drain, maintenance and removal commands; drain progress",
                     MembershipCommand.class,
-                    Spread.ONE,
-                    Kept.DAYS);
+                    Partitioning.ONE,
+                    TopicRetention.DAYS);
     public static final Topic<NodeEvent> NODE_EVENTS =
             new Topic<>(
                     "cyx.node-events",
                     "nodes joined, suspected, failed, returned, draining, offline; command outcomes",
                     NodeEvent.class,
-                    Spread.ONE,
-                    Kept.FOREVER);
+                    Partitioning.ONE,
+                    TopicRetention.FOREVER);
     public static final Topic<ClusterMap> CLUSTER_MAP =
             new Topic<>(
                     "cyx.cluster-map",
                     "the cluster map, one record per epoch",
                     ClusterMap.class,
-                    Spread.ONE,
-                    Kept.FOREVER);
+                    Partitioning.ONE,
+                    TopicRetention.FOREVER);
     public static final Topic<RepairCommand> REPAIR_COMMANDS =
             new Topic<>(
                     "cyx.repair-commands",
                     "shards to rebuild",
                     RepairCommand.class,
-                    Spread.CHUNKS,
-                    Kept.FOREVER);
+                    Partitioning.CHUNKS,
+                    TopicRetention.FOREVER);
     public static final Topic<RepairEvent> REPAIR_EVENTS =
             new Topic<>(
                     "cyx.repair-events",
                     "repair outcomes",
                     RepairEvent.class,
-                    Spread.CHUNKS,
-                    Kept.FOREVER);
+                    Partitioning.CHUNKS,
+                    TopicRetention.FOREVER);
 
     public static final Topic<IdentityCommand> IDENTITY_COMMANDS =
             new Topic<>(
                     "cyx.identity-commands",
                     "create, change and delete users, access keys, groups, roles and policies",
                     IdentityCommand.class,
-                    Spread.ONE,
-                    Kept.FOREVER);
+                    Partitioning.ONE,
+                    TopicRetention.FOREVER);
     public static final Topic<IdentityEvent> IDENTITY_EVENTS =
             new Topic<>(
                     "cyx.identity-events",
                     "users, groups, roles, policies, and access keys with encrypted secrets",
                     IdentityEvent.class,
-                    Spread.ONE,
-                    Kept.FOREVER);
+                    Partitioning.ONE,
+                    TopicRetention.FOREVER);
 
     public static final Topic<ObjectNotification> NOTIFICATIONS =
             new Topic<>(
                     "cyx.notifications",
                     "S3 event notifications",
                     ObjectNotification.class,
-                    Spread.OBJECTS,
-                    Kept.FOREVER);
+                    Partitioning.OBJECTS,
+                    TopicRetention.FOREVER);
 
     public static final Topic<AccessRecord> ACCESS_LOG =
             new Topic<>(
                     "cyx.access-log",
                     "gateway access log, one record per request",
                     AccessRecord.class,
-                    Spread.OBJECTS,
-                    Kept.DAYS);
+                    Partitioning.OBJECTS,
+                    TopicRetention.DAYS);
 
     public static final Topic<UsageEvent> USAGE_EVENTS =
             new Topic<>(
                     "cyx.usage-events",
                     "daily usage statements for tenants and nodes",
                     UsageEvent.class,
-                    Spread.ONE,
-                    Kept.FOREVER);
+                    Partitioning.ONE,
+                    TopicRetention.FOREVER);
 
     public static final Topic<SettlementEvent> SETTLEMENT_EVENTS =
             new Topic<>(
                     "cyx.settlement-events",
                     "payouts to node operators and their payments",
                     SettlementEvent.class,
-                    Spread.ONE,
-                    Kept.FOREVER);
+                    Partitioning.ONE,
+                    TopicRetention.FOREVER);
 
     public static final Topic<SchemaAdded> SCHEMAS =
             new Topic<>(
                     "cyx.schemas",
                     "record schemas, for software that does not bundle them",
                     SchemaAdded.class,
-                    Spread.ONE,
-                    Kept.FOREVER);
+                    Partitioning.ONE,
+                    TopicRetention.FOREVER);
 
     public static final Topic<QuarantineEvent> QUARANTINE =
             new Topic<>(
                     "cyx.quarantine",
                     "foreign records that were skipped, and their acknowledgements",
                     QuarantineEvent.class,
-                    Spread.ONE,
-                    Kept.FOREVER);
+                    Partitioning.ONE,
+                    TopicRetention.FOREVER);
 
     public static final Topic<IntegrityEvent> LOG_INTEGRITY =
             new Topic<>(
                     "cyx.log-integrity",
                     "detected losses of records, and their reconciliation",
                     IntegrityEvent.class,
-                    Spread.ONE,
-                    Kept.FOREVER);
+                    Partitioning.ONE,
+                    TopicRetention.FOREVER);
 
     public static final List<Topic<?>> ALL =
             List.of(
@@ -247,7 +247,7 @@ public final class Topics {
     /**
  * High-volume topics, which tools show only on request.
  */
-    public static final Set<Topic<?>> LOUD = Set.of(HEARTBEATS, ACCESS_LOG);
+    public static final Set<Topic<?>> HIGH_VOLUME = Set.of(HEARTBEATS, ACCESS_LOG);
 
     /**
      * Returns whether the brokers stamp the topic's records. Leases, the history window, usage and
@@ -256,7 +256,7 @@ public final class Topics {
     public static boolean isStampedByBroker(Topic<?> topic) {
         return topic.equals(OBJECT_COMMANDS)
                 || topic.equals(SHARD_EVENTS)
-                || topic.kept() == Kept.DAYS;
+                || topic.retention() == TopicRetention.DAYS;
     }
 
     private static final Set<String> OWNING_STATE =
@@ -278,7 +278,7 @@ public final class Topics {
         return OWNING_STATE.contains(topic.name());
     }
 
-    private static final Set<String> POSITIONED =
+    private static final Set<String> WITH_REFERENCED_OFFSETS =
             Stream.of(BUCKET_COMMANDS, OBJECT_COMMANDS, IDENTITY_COMMANDS, PLACEMENTS)
                     .map(Topic::name)
                     .collect(Collectors.toUnmodifiableSet());
@@ -286,8 +286,8 @@ public final class Topics {
     /**
  * Returns whether offsets of the named topic are referenced elsewhere: in derived rows and events, or by reads as of a position. Such a topic is not transactional, so every offset has a record.
  */
-    public static boolean isPositioned(String topic) {
-        return POSITIONED.contains(topic);
+    public static boolean hasReferencedOffsets(String topic) {
+        return WITH_REFERENCED_OFFSETS.contains(topic);
     }
 
     private Topics() {}

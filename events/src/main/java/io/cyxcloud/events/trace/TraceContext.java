@@ -26,7 +26,7 @@ public record TraceContext(String traceId, String spanId) {
     /**
  * Avoids allocating thread-local entries in a process that never traces.
  */
-    private static volatile boolean anyBegan;
+    private static volatile boolean tracingUsed;
 
     /**
  * Returns the current thread's context, or null if its request is not traced.
@@ -37,7 +37,7 @@ public record TraceContext(String traceId, String spanId) {
     }
 
     private static @Nullable AtomicReference<@Nullable TraceContext> shared() {
-        return anyBegan ? CURRENT.get() : null;
+        return tracingUsed ? CURRENT.get() : null;
     }
 
     /**
@@ -47,7 +47,7 @@ public record TraceContext(String traceId, String spanId) {
         if (context == null) {
             CURRENT.remove();
         } else {
-            anyBegan = true;
+            tracingUsed = true;
             CURRENT.set(new AtomicReference<>(context));
         }
     }

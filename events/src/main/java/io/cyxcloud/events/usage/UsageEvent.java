@@ -18,20 +18,20 @@ public sealed interface UsageEvent {
     /**
  * One line of a statement. It takes effect once the day is closed with the same command id.
  */
-    record UsageStated(CommandId commandId, Day day, AccountUsage usage) implements UsageEvent {}
+    record UsageRecorded(CommandId commandId, Day day, AccountUsage usage) implements UsageEvent {}
 
     /**
  * The day's usage statement is complete. Only the first such event for a day takes effect.
  * @param commandId id of the attempt to close the day, shared by the statement's lines
  * @param lineCount number of lines in the statement
- * @param ends end offsets read for each topic, by partition; reading to the same offsets reproduces the statement
+ * @param endOffsets end offsets read for each topic, by partition; reading to the same offsets reproduces the statement
  * @param atMs time of the closing, Unix ms
  */
     record DayClosed(
-            CommandId commandId, Day day, int lineCount, Map<String, List<Long>> ends, long atMs)
+            CommandId commandId, Day day, int lineCount, Map<String, List<Long>> endOffsets, long atMs)
             implements UsageEvent {
         public DayClosed {
-            ends = Map.copyOf(ends);
+            endOffsets = Map.copyOf(endOffsets);
         }
     }
 }

@@ -18,18 +18,18 @@ public record ChunkSizes(int firstBytes, int largestBytes) {
     public static final int CHUNKS_PER_SIZE = 64;
 
     public ChunkSizes {
-        boolean whole =
+        boolean valid =
                 firstBytes == 0
                         ? largestBytes == 0
                         : largestBytes % firstBytes == 0
                                 && Integer.bitCount(largestBytes / firstBytes) == 1;
-        if (firstBytes < 0 || largestBytes < firstBytes || !whole) {
+        if (firstBytes < 0 || largestBytes < firstBytes || !valid) {
             throw new IllegalArgumentException(
                     "chunks of %d bytes do not double to %d".formatted(firstBytes, largestBytes));
         }
     }
 
-    public static ChunkSizes alike(int bytes) {
+    public static ChunkSizes uniform(int bytes) {
         return new ChunkSizes(bytes, bytes);
     }
 
@@ -45,13 +45,13 @@ public record ChunkSizes(int firstBytes, int largestBytes) {
  */
     public long startBytes(long index) {
         long start = 0;
-        long left = index;
-        for (int size = firstBytes; size < largestBytes && left > 0; size <<= 1) {
-            long count = Math.min(left, CHUNKS_PER_SIZE);
+        long remaining = index;
+        for (int size = firstBytes; size < largestBytes && remaining > 0; size <<= 1) {
+            long count = Math.min(remaining, CHUNKS_PER_SIZE);
             start += count * size;
-            left -= count;
+            remaining -= count;
         }
-        return start + left * largestBytes;
+        return start + remaining * largestBytes;
     }
 
     /**
@@ -59,16 +59,16 @@ public record ChunkSizes(int firstBytes, int largestBytes) {
  */
     public long indexOf(long offset) {
         long index = 0;
-        long left = offset;
+        long remaining = offset;
         for (int size = firstBytes; size < largestBytes; size <<= 1) {
             long span = (long) size * CHUNKS_PER_SIZE;
-            if (left < span) {
-                return index + left / size;
+            if (remaining < span) {
+                return index + remaining / size;
             }
-            left -= span;
+            remaining -= span;
             index += CHUNKS_PER_SIZE;
         }
-        return index + left / largestBytes;
+        return index + remaining / largestBytes;
     }
 
     /**

@@ -38,6 +38,6 @@ public record ClusterMap(long epoch, List<NodeInfo> nodes, boolean rebalancePaus
     }
 
     public int healthyCount() {
-        return (int) nodes.stream().filter(node -> node.health().takesShards()).count();
+        return (int) nodes.stream().filter(node -> node.health().acceptsShards()).count();
     }
 }

@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * Determines which shards an erasure code can reconstruct from which others. This depends only on the code's parameters, because all codes used here are maximally recoverable. Sets contain shard indexes from 0 to {@link #totalShards()} - 1, data shards first. No method modifies its arguments.
  */
-public sealed interface CodeFamily permits AnyOf, LocalGroups {
+public sealed interface CodeFamily permits ReedSolomonFamily, LocalGroups {
     /**
  * Returns k, the number of data shards.
  */

@@ -53,9 +53,9 @@ public record LocalGroups(int dataShards, int groupCount, int globalParities)
     @Override
     public int lossesSurvived(BitSet shards) {
         int spare = spareGlobals(shards);
-        boolean whole =
+        boolean allGroupsIntact =
                 IntStream.range(0, groupCount).allMatch(group -> lostIn(group, shards) == 0);
-        return spare < 0 ? -1 : spare + (whole ? 1 : 0);
+        return spare < 0 ? -1 : spare + (allGroupsIntact ? 1 : 0);
     }
 
     @Override
@@ -78,7 +78,7 @@ public record LocalGroups(int dataShards, int groupCount, int globalParities)
         BitSet local = group(groupOf(lost));
         local.clear(lost);
         boolean fewer =
-                independent.isEmpty() || beyond(local, held) <= beyond(independent.get(), held);
+                independent.isEmpty() || additionalReads(local, held) <= additionalReads(independent.get(), held);
         return containsAll(others, local) && fewer ? Optional.of(local) : independent;
     }
 
@@ -110,8 +110,8 @@ public record LocalGroups(int dataShards, int groupCount, int globalParities)
                 IntStream.range(0, groupCount)
                         .map(group -> Math.max(0, lostIn(group, shards) - 1))
                         .sum();
-        int left = (int) shards.stream().filter(this::isGlobal).count();
-        return left - needed;
+        int availableGlobals = (int) shards.stream().filter(this::isGlobal).count();
+        return availableGlobals - needed;
     }
 
     private int lostIn(int group, BitSet shards) {
@@ -138,14 +138,14 @@ public record LocalGroups(int dataShards, int groupCount, int globalParities)
         return index >= dataShards + groupCount;
     }
 
-    private static int beyond(BitSet shards, BitSet held) {
+    private static int additionalReads(BitSet shards, BitSet held) {
         BitSet rest = (BitSet) shards.clone();
         rest.andNot(held);
         return rest.cardinality();
     }
 
     private static boolean containsAll(BitSet shards, BitSet some) {
-        return beyond(some, shards) == 0;
+        return additionalReads(some, shards) == 0;
     }
 
     @Override

@@ -22,21 +22,21 @@ public enum NodeHealth {
     /**
  * Returns whether new shards may be placed on the node.
  */
-    public boolean takesShards() {
+    public boolean acceptsShards() {
         return this == HEALTHY;
     }
 
     /**
  * Returns whether the node's shards count as available.
  */
-    public boolean keepsShards() {
+    public boolean shardsAvailable() {
         return this != FAILED && this != OFFLINE;
     }
 
     /**
  * Returns whether the node is likely to respond to a read.
  */
-    public boolean answers() {
+    public boolean isResponsive() {
         return switch (this) {
             case HEALTHY, DEGRADED, DRAINING, MAINTENANCE -> true;
             case SUSPECTED, FAILED, OFFLINE -> false;

@@ -9,7 +9,7 @@ public record NodeId(String value) implements Comparable<NodeId> {
     /**
  * The placeholder id in commands and events that apply to the whole cluster.
  */
-    public static final NodeId EVERY = new NodeId("every-node");
+    public static final NodeId ALL_NODES = new NodeId("every-node");
 
     public NodeId {
         if (!isAllowed(value)) {

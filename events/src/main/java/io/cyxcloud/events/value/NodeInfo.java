@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node's entry in the cluster map.
  * @param health observed health, combined with the admin state
- * @param order admin state set by an operator; null if none
+ * @param adminState admin state set by an operator; null if none
  * @param full whether the node is degraded and has no space for new shards; it still serves reads and deletes
  */
 public record NodeInfo(
@@ -14,7 +14,7 @@ public record NodeInfo(
         NodeEndpoint endpoint,
         long capacityBytes,
         NodeHealth health,
-        @Nullable NodeOrder order,
+        @Nullable AdminState adminState,
         boolean full) {
     /**
  * Creates an entry for a node that is not full.
@@ -25,8 +25,8 @@ public record NodeInfo(
             NodeEndpoint endpoint,
             long capacityBytes,
             NodeHealth health,
-            @Nullable NodeOrder order) {
-        this(id, location, endpoint, capacityBytes, health, order, false);
+            @Nullable AdminState adminState) {
+        this(id, location, endpoint, capacityBytes, health, adminState, false);
     }
 
     /**
@@ -44,21 +44,21 @@ public record NodeInfo(
     /**
  * Returns whether the node is in the given admin state.
  */
-    public boolean isUnder(OrderKind kind) {
-        return order != null && order.kind() == kind;
+    public boolean hasAdminState(AdminStateKind kind) {
+        return adminState != null && adminState.kind() == kind;
     }
 
     /**
  * Returns the node that receives this node's shards during a drain, or null if there is none.
  */
     public @Nullable NodeId successor() {
-        return order != null && isLeaving() ? order.successor() : null;
+        return adminState != null && isDraining() ? adminState.successor() : null;
     }
 
     /**
  * Returns whether the node is being drained, regardless of its observed health.
  */
-    public boolean isLeaving() {
-        return isUnder(OrderKind.DRAIN);
+    public boolean isDraining() {
+        return hasAdminState(AdminStateKind.DRAIN);
     }
 }

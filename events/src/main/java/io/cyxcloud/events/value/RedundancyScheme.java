@@ -61,7 +61,7 @@ public record RedundancyScheme(
 
     private static CodeFamily family(int dataShards, int parityShards, int localGroups) {
         return localGroups == 0
-                ? new AnyOf(dataShards, parityShards)
+                ? new ReedSolomonFamily(dataShards, parityShards)
                 : new LocalGroups(dataShards, localGroups, parityShards - localGroups);
     }
 
@@ -86,15 +86,15 @@ public record RedundancyScheme(
     /**
  * Returns whether a chunk with these available shards can be read.
  */
-    public boolean isDecodable(BitSet left) {
-        return family().isDecodable(left);
+    public boolean isDecodable(BitSet available) {
+        return family().isDecodable(available);
     }
 
     /**
  * Returns the further losses that a chunk with these available shards tolerates in the worst case; -1 if it is lost.
  */
-    public int lossesSurvived(BitSet left) {
-        return family().lossesSurvived(left);
+    public int lossesSurvived(BitSet available) {
+        return family().lossesSurvived(available);
     }
 
     /**

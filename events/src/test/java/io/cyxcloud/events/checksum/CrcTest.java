@@ -36,7 +36,7 @@ class CrcTest {
     }
 
     @Test
-    void piecesGiveTheWhole() {
+    void combinedCrcEqualsCrcOfConcatenation() {
         for (Crc crc : Crc.values()) {
             for (int round = 0; round < 40; round++) {
                 int bound = crc == Crc.CRC64NVME ? 300_000 : 4 << 20;
@@ -61,7 +61,7 @@ class CrcTest {
  * Compares with an independent computation of x^(8n) that uses unreflected big integers and polynomial division.
  */
     @Test
-    void lengthsInTebibytes() {
+    void combinesTebibyteLengths() {
         for (Crc crc : Crc.values()) {
             for (long length : new long[] {1L << 40, (5L << 40) + 12_345, (1L << 62) + 7}) {
                 long first =
@@ -77,7 +77,7 @@ class CrcTest {
     }
 
     @Test
-    void partsMakeAnObject() throws NoSuchAlgorithmException {
+    void computesObjectChecksumFromParts() throws NoSuchAlgorithmException {
         byte[] one = new byte[1000];
         byte[] two = new byte[10];
         random.nextBytes(one);
@@ -117,7 +117,7 @@ class CrcTest {
  * Uses the standard CRC32C check value, of "123456789", for both parts.
  */
     @Test
-    void compositeCrcs() {
+    void computesCompositeCrc() {
         byte[] nine = {'1', '2', '3', '4', '5', '6', '7', '8', '9'};
         String each = base64(Crc.CRC32C, of(Crc.CRC32C, nine));
         byte[] values = new byte[8];

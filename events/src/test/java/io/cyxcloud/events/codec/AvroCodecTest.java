@@ -15,7 +15,7 @@ import io.cyxcloud.events.node.NodeCommand;
 import io.cyxcloud.events.node.NodeEvent;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectEvent;
-import io.cyxcloud.events.query.MetadataAnswer;
+import io.cyxcloud.events.query.MetadataResponse;
 import io.cyxcloud.events.query.MetadataQuery;
 import io.cyxcloud.events.repair.RepairCommand;
 import io.cyxcloud.events.repair.RepairEvent;
@@ -65,7 +65,7 @@ class AvroCodecTest {
                     UsageEvent.class,
                     SettlementEvent.class,
                     MetadataQuery.class,
-                    MetadataAnswer.class,
+                    MetadataResponse.class,
                     BucketRow.class,
                     ChunkRow.class,
                     DecisionRow.class,
@@ -77,14 +77,14 @@ class AvroCodecTest {
     void writesTheBytesThatAvroWritesAndReadsThemBack() throws Exception {
         long seed = Long.getLong("seed", System.nanoTime());
         System.out.println("AvroCodecTest seed: " + seed);
-        AnyRecord any = new AnyRecord(new Random(seed));
+        RandomRecords any = new RandomRecords(new Random(seed));
         for (Class<?> type : TYPES) {
-            agree(type, any);
+            assertMatchesAvro(type, any);
         }
     }
 
-    private static <T> void agree(Class<T> type, AnyRecord any) throws Exception {
-        AvroCodec<T> codec = AvroCodec.ofEvents(type);
+    private static <T> void assertMatchesAvro(Class<T> type, RandomRecords any) throws Exception {
+        AvroCodec<T> codec = AvroCodec.forEvents(type);
         for (int i = 0; i < VALUES_PER_TYPE; i++) {
             T value = type.cast(any.of(type));
             byte[] bytes = codec.encode(value);
@@ -105,20 +105,20 @@ class AvroCodecTest {
     }
 
     @Test
-    void damagedBytesAreUnreadableAndNothingElse() {
+    void corruptBytesThrowOnlyUnreadableRecordException() {
         long seed = Long.getLong("seed", System.nanoTime());
         System.out.println("AvroCodecTest seed: " + seed);
         Random random = new Random(seed);
-        AnyRecord any = new AnyRecord(random);
-        AvroCodec<ObjectCommand> codec = AvroCodec.ofEvents(ObjectCommand.class);
+        RandomRecords any = new RandomRecords(random);
+        AvroCodec<ObjectCommand> codec = AvroCodec.forEvents(ObjectCommand.class);
         List<byte[]> records =
                 IntStream.range(0, 40)
                         .mapToObj(_ -> codec.encode((ObjectCommand) any.of(ObjectCommand.class)))
                         .toList();
         for (int i = 0; i < 20_000; i++) {
             byte[] bytes = records.get(i % records.size()).clone();
-            byte[] cut = Arrays.copyOf(bytes, 5 + random.nextInt(bytes.length - 5));
-            assertThatThrownBy(() -> codec.decode(cut))
+            byte[] truncated = Arrays.copyOf(bytes, 5 + random.nextInt(bytes.length - 5));
+            assertThatThrownBy(() -> codec.decode(truncated))
                     .isInstanceOf(UnreadableRecordException.class);
             bytes[5 + random.nextInt(bytes.length - 5)] ^= (byte) (1 + random.nextInt(255));
             try {

@@ -15,19 +15,19 @@ import org.apache.avro.generic.GenericRecord;
 import org.junit.jupiter.api.Test;
 
 class ContainerFileTest {
-    private static final AvroCodec<LoggedRecord> CODEC = AvroCodec.ofEvents(LoggedRecord.class);
+    private static final AvroCodec<LoggedRecord> CODEC = AvroCodec.forEvents(LoggedRecord.class);
 
     private final long seed = Long.getLong("seed", System.nanoTime());
 
     @Test
-    void recordsComeBackAsTheyWere() {
+    void roundTripsRecords() {
         List<LoggedRecord> records = records();
         assertThat(read(file(records))).as("-Dseed=%d", seed).isEqualTo(records);
         assertThat(read(file(List.of()))).isEmpty();
     }
 
     @Test
-    void anyAvroLibraryReadsIt() throws Exception {
+    void isReadableByGenericAvroReader() throws Exception {
         List<LoggedRecord> records = records();
         try (DataFileStream<GenericRecord> generic =
                 new DataFileStream<>(
@@ -39,7 +39,7 @@ class ContainerFileTest {
     }
 
     @Test
-    void whatIsCutShortIsRefused() {
+    void rejectsTruncatedFile() {
         byte[] file = file(records());
         assertThatThrownBy(() -> read(Arrays.copyOf(file, file.length - 1)))
                 .isInstanceOf(UnreadableRecordException.class);
@@ -47,7 +47,7 @@ class ContainerFileTest {
     }
 
     private List<LoggedRecord> records() {
-        AnyRecord any = new AnyRecord(new Random(seed));
+        RandomRecords any = new RandomRecords(new Random(seed));
         List<LoggedRecord> records = new ArrayList<>();
         for (int i = 0; i < 500; i++) {
             records.add((LoggedRecord) any.of(LoggedRecord.class));

@@ -69,7 +69,7 @@ class EventSerdeTest {
     }
 
     @Test
-    void valuesComeBackAsTheyWere() {
+    void roundTripsValues() {
         var inline = commit(new ObjectBody.Inline(KEY, Bytes.ofHex("beef"), 2));
         var streamed =
                 commit(
@@ -90,7 +90,7 @@ class EventSerdeTest {
                                         new NodeEndpoint("127.0.0.1", 7001),
                                         1L << 40,
                                         NodeHealth.DRAINING)));
-        AvroCodec<ClusterMap> codec = AvroCodec.ofEvents(ClusterMap.class);
+        AvroCodec<ClusterMap> codec = AvroCodec.forEvents(ClusterMap.class);
         assertThat(codec.decode(codec.encode(map))).isEqualTo(map);
     }
 
@@ -98,11 +98,11 @@ class EventSerdeTest {
     void codecAndApicurioSerdeWriteTheSameBytes() {
         byte[] bySerde =
                 new EventSerde<>(PlacementEvent.class).serializer().serialize("t", placed());
-        assertThat(AvroCodec.ofEvents(PlacementEvent.class).encode(placed())).isEqualTo(bySerde);
+        assertThat(AvroCodec.forEvents(PlacementEvent.class).encode(placed())).isEqualTo(bySerde);
     }
 
     @Test
-    void tombstonesPass() {
+    void passesTombstonesThrough() {
         var serde = new EventSerde<>(PlacementEvent.class);
         assertThat(serde.deserializer().deserialize("t", null)).isNull();
     }
@@ -115,17 +115,17 @@ class EventSerdeTest {
     }
 
     @Test
-    void damagedBytesAreATypedError() {
-        AvroCodec<PlacementEvent> codec = AvroCodec.ofEvents(PlacementEvent.class);
+    void corruptBytesThrowUnreadableRecordException() {
+        AvroCodec<PlacementEvent> codec = AvroCodec.forEvents(PlacementEvent.class);
         byte[] good = codec.encode(placed());
         for (int length = 0; length < good.length; length++) {
-            byte[] cut = java.util.Arrays.copyOf(good, length);
-            assertThatThrownBy(() -> codec.decode(cut))
+            byte[] truncated = java.util.Arrays.copyOf(good, length);
+            assertThatThrownBy(() -> codec.decode(truncated))
                     .as("truncated to " + length)
                     .isInstanceOf(UnreadableRecordException.class);
         }
         byte[] otherType =
-                AvroCodec.ofEvents(ObjectCommand.class)
+                AvroCodec.forEvents(ObjectCommand.class)
                         .encode(commit(new ObjectBody.Streamed(List.of())));
         assertThatThrownBy(() -> codec.decode(otherType))
                 .isInstanceOf(UnreadableRecordException.class)

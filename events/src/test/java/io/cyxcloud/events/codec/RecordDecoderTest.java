@@ -40,7 +40,7 @@ class RecordDecoderTest {
     private static final BucketId BUCKET = new BucketId(new UUID(1, 2));
     private static final ObjectCommand COMMAND =
             new DeleteObject(new CommandId(new UUID(3, 4)), BUCKET, "k", new Always(), 5);
-    private static final byte[] VALUE = AvroCodec.ofEvents(ObjectCommand.class).encode(COMMAND);
+    private static final byte[] VALUE = AvroCodec.forEvents(ObjectCommand.class).encode(COMMAND);
     private static final int OWNER =
             RecordKeys.partition(RecordKeys.ofObject(BUCKET, "k"), PARTITIONS);
 
@@ -56,7 +56,7 @@ class RecordDecoderTest {
     @Test
     void readsAnUnmarkedRecordOnlyIfItsSchemaPredatesTheMarker() {
         SchemaAdded old = new SchemaAdded("{}");
-        byte[] value = AvroCodec.ofEvents(SchemaAdded.class).encode(old);
+        byte[] value = AvroCodec.forEvents(SchemaAdded.class).encode(old);
         assertThat(
                         RecordDecoder.strict(Topics.SCHEMAS)
                                 .read(record(0, KEY, value, new RecordHeaders())))
@@ -64,8 +64,8 @@ class RecordDecoderTest {
 
         // An older version does not know this schema and quarantines the record, so this one must.
         Alert recent = new Alert(AlertKind.CLOCK_JUMP, false, "");
-        byte[] unmarked = AvroCodec.ofEvents(Alert.class).encode(recent);
-        Topic<Alert> topic = new Topic<>("t", "", Alert.class, Topic.Spread.ONE, Topic.Kept.DAYS);
+        byte[] unmarked = AvroCodec.forEvents(Alert.class).encode(recent);
+        Topic<Alert> topic = new Topic<>("t", "", Alert.class, Topic.Partitioning.ONE, Topic.TopicRetention.DAYS);
         RecordDecoder<Alert> alerts = RecordDecoder.strict(topic);
         assertThat(alerts.classify(record(0, KEY, unmarked, new RecordHeaders())))
                 .isInstanceOf(Decoded.Foreign.class);
@@ -114,7 +114,7 @@ class RecordDecoderTest {
 
     @Test
     void malformedValuesAreForeign() {
-        byte[] otherType = AvroCodec.ofEvents(SchemaAdded.class).encode(new SchemaAdded("{}"));
+        byte[] otherType = AvroCodec.forEvents(SchemaAdded.class).encode(new SchemaAdded("{}"));
         byte[] json = "{\"a\": 1}".getBytes(StandardCharsets.UTF_8);
         List<byte[]> values = new ArrayList<>(List.of(json, otherType));
         values.add(Arrays.copyOf(VALUE, VALUE.length + 1));

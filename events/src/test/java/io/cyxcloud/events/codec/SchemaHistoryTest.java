@@ -57,7 +57,7 @@ class SchemaHistoryTest {
     }
 
     @Test
-    void everyFieldSaysWhatItIs() throws IOException {
+    void everyRecordAndFieldIsDocumented() throws IOException {
         for (List<Schema> versions : history().values()) {
             for (Schema schema : versions) {
                 assertThat(schema.getDoc()).as(schema.getName()).isNotBlank();

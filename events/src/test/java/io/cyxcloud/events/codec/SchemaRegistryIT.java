@@ -84,8 +84,8 @@ class SchemaRegistryIT {
     }
 
     @Test
-    void whoeverAsksItReadsOurRecordsAndWeReadWhatNewerSoftwareWrote() throws Exception {
-        SchemaBundle bundle = SchemaBundle.beside(SchemaBundle.class);
+    void resolvesSchemasForExternalReadersAndFromNewerWriters() throws Exception {
+        SchemaBundle bundle = SchemaBundle.load(SchemaBundle.class);
         SchemaRegistry registry = new SchemaRegistry(url);
         List<Version> before = // the schemas of an earlier software version
                 bundle.versions().stream().filter(version -> version.number() == 1).toList();
@@ -93,23 +93,23 @@ class SchemaRegistryIT {
         assertThat(registry.publish(bundle)).isEqualTo(bundle.size() - before.size());
         assertThat(registry.publish(bundle)).as("again").isZero();
 
-        GenericRecord others =
-                readByOthers(new EventSerde<>(ChunkEvent.class).serializer().serialize("t", EVENT));
-        assertThat(others.getSchema().getName()).isEqualTo("QuorumSatisfied");
-        assertThat(others.get("storedCount")).isEqualTo(11);
+        GenericRecord external =
+                readAsExternalConsumer(new EventSerde<>(ChunkEvent.class).serializer().serialize("t", EVENT));
+        assertThat(external.getSchema().getName()).isEqualTo("QuorumSatisfied");
+        assertThat(external.get("storedCount")).isEqualTo(11);
 
         AvroCodec<ChunkEvent> codec =
                 new AvroCodec<>(ChunkEvent.class, "io.cyxcloud.events.avro", bundle);
-        byte[] newer = writtenByNewer(others);
+        byte[] newer = encodeWithNewerSchema(external);
         assertThatThrownBy(() -> codec.decode(newer)).isInstanceOf(UnknownSchemaException.class);
-        bundle.learnFrom(List.of(registry));
+        bundle.setFallbackSources(List.of(registry));
         assertThat(codec.decode(newer)).isEqualTo(EVENT);
     }
 
     /**
  * Decodes a record using only the registry and the Avro library.
  */
-    private static GenericRecord readByOthers(byte[] bytes) throws Exception {
+    private static GenericRecord readAsExternalConsumer(byte[] bytes) throws Exception {
         ByteBuffer record = ByteBuffer.wrap(bytes);
         assertThat(record.get()).isZero();
         Schema schema = new Schema.Parser().parse(get("/ids/contentIds/" + record.getInt()));
@@ -123,7 +123,7 @@ class SchemaRegistryIT {
     /**
  * Encodes the record with an extra field, under an id that the registry assigned.
  */
-    private static byte[] writtenByNewer(GenericRecord record) throws Exception {
+    private static byte[] encodeWithNewerSchema(GenericRecord record) throws Exception {
         String more = "\"fields\":[{\"name\":\"mood\",\"type\":\"string\",\"default\":\"\"},";
         String newer = record.getSchema().toString().replaceFirst("\"fields\":\\[", more);
         GenericRecord written = new GenericData.Record(new Schema.Parser().parse(newer));
@@ -148,7 +148,7 @@ class SchemaRegistryIT {
                         + "\"application/json\",\"content\":\""
                         + schema.replace("\\", "\\\\").replace("\"", "\\\"")
                         + "\"}}}";
-        String answer =
+        String response =
                 HTTP.send(
                                 HttpRequest.newBuilder(api("/groups/newer/artifacts"))
                                         .header("Content-Type", "application/json")
@@ -156,8 +156,8 @@ class SchemaRegistryIT {
                                         .build(),
                                 BodyHandlers.ofString())
                         .body();
-        Matcher id = Pattern.compile("\"contentId\":(\\d+)").matcher(answer);
-        assertThat(id.find()).as(answer).isTrue();
+        Matcher id = Pattern.compile("\"contentId\":(\\d+)").matcher(response);
+        assertThat(id.find()).as(response).isTrue();
         return Integer.parseInt(id.group(1));
     }
 

@@ -13,43 +13,43 @@ import org.junit.jupiter.api.Test;
  * Each poll interval and each flush blocks until the test has supplied the records that arrive during it.
  */
 class GroupCommitTest {
-    private final BlockingQueue<String> begun = new LinkedBlockingQueue<>();
-    private final Semaphore over = new Semaphore(0);
-    private final GroupCommit groups = new GroupCommit(() -> step("flush"), () -> step("look"));
+    private final BlockingQueue<String> startedSteps = new LinkedBlockingQueue<>();
+    private final Semaphore stepFinished = new Semaphore(0);
+    private final GroupCommit groupCommit = new GroupCommit(() -> step("flush"), () -> step("look"));
 
     private void step(String name) {
-        begun.add(name);
-        over.acquireUninterruptibly();
+        startedSteps.add(name);
+        stepFinished.acquireUninterruptibly();
     }
 
     private void expect(String step, int recordsMeanwhile) throws InterruptedException {
-        assertThat(begun.poll(10, TimeUnit.SECONDS)).isEqualTo(step);
+        assertThat(startedSteps.poll(10, TimeUnit.SECONDS)).isEqualTo(step);
         for (int i = 0; i < recordsMeanwhile; i++) {
-            groups.appended();
+            groupCommit.appended();
         }
-        over.release();
+        stepFinished.release();
     }
 
     @AfterEach
     void stop() {
-        groups.close();
+        groupCommit.close();
     }
 
     @Test
-    void recordsThatComeOneByOneNeverWait() throws InterruptedException {
-        groups.appended();
+    void flushesLoneRecordsImmediately() throws InterruptedException {
+        groupCommit.appended();
         expect("flush", 1);
         expect("flush", 0);
-        groups.appended();
+        groupCommit.appended();
         expect("flush", 0);
     }
 
     @Test
-    void aShortGapInALongRunEndsNothing() throws InterruptedException {
-        groups.appended();
-        expect("flush", GroupCommit.COMPANY_MIN);
-        for (int i = 0; i < GroupCommit.LOOKS_PER_GAP; i++) {
-            expect("look", GroupCommit.COMPANY_MIN);
+    void toleratesShortGapUnderSustainedLoad() throws InterruptedException {
+        groupCommit.appended();
+        expect("flush", GroupCommit.BUSY_RECORDS_MIN);
+        for (int i = 0; i < GroupCommit.BUSY_POLLS_PER_GAP; i++) {
+            expect("look", GroupCommit.BUSY_RECORDS_MIN);
         }
         expect("look", 0);
         expect("look", 0);
@@ -57,12 +57,12 @@ class GroupCommitTest {
     }
 
     @Test
-    void recordsLingerForAsLongAsOthersKeepComing() throws InterruptedException {
-        groups.appended();
-        expect("flush", GroupCommit.COMPANY_MIN);
+    void defersFlushWhileRecordsKeepArriving() throws InterruptedException {
+        groupCommit.appended();
+        expect("flush", GroupCommit.BUSY_RECORDS_MIN);
         expect("look", 50);
-        expect("look", GroupCommit.COMPANY_MIN);
-        expect("look", GroupCommit.COMPANY_MIN - 1);
+        expect("look", GroupCommit.BUSY_RECORDS_MIN);
+        expect("look", GroupCommit.BUSY_RECORDS_MIN - 1);
         expect("flush", 0);
     }
 }

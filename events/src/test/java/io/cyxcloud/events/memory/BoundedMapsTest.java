@@ -9,12 +9,12 @@ import org.junit.jupiter.api.Test;
 class BoundedMapsTest {
 
     @Test
-    void fifoDropsWhatCameFirstThoughItWasRead() {
+    void fifoEvictsOldestKeyEvenIfRead() {
         assertThat(overfilled(BoundedMaps.fifo(2))).containsOnlyKeys("second", "third");
     }
 
     @Test
-    void lruKeepsWhatWasRead() {
+    void lruKeepsRecentlyReadKey() {
         assertThat(overfilled(BoundedMaps.lru(2))).containsOnlyKeys("first", "third");
     }
 

@@ -32,16 +32,16 @@ class LocalGroupsTest {
     }
 
     private static Optional<BitSet> sources(int lost, int... alsoLost) {
-        BitSet there = without(alsoLost);
-        there.clear(lost);
-        return FAMILY.sources(lost, NONE, there);
+        BitSet available = without(alsoLost);
+        available.clear(lost);
+        return FAMILY.sources(lost, NONE, available);
     }
 
     /**
  * Computes the expected values from the definition, from the smallest sets to the largest.
  */
     @Test
-    void lossesSurvivedAreThoseThatEveryOrderOfLossesLeaves() {
+    void lossesSurvivedMatchesExhaustiveSearch() {
         int[] survived = new int[1 << TOTAL];
         for (int shards = 0; shards < survived.length; shards++) {
             BitSet set = BitSet.valueOf(new long[] {shards});
@@ -59,7 +59,7 @@ class LocalGroupsTest {
  * Of C(16,4) = 1820 patterns, 70 + 140 + 42 are undecodable: four, three or two losses in one group, with the rest in the global parities.
  */
     @Test
-    void allPatternsOfThreeLossesAreDecodedAndOfFourWhatCanBe() {
+    void decodesAllTripleLossesAndRecoverableQuadrupleLosses() {
         int[] decodable = new int[TOTAL + 1];
         for (int shards = 0; shards < 1 << TOTAL; shards++) {
             BitSet set = BitSet.valueOf(new long[] {shards});
@@ -71,7 +71,7 @@ class LocalGroupsTest {
     }
 
     @Test
-    void aShardThatIsLostAloneInItsGroupIsMadeOfTheRestOfTheGroup() {
+    void rebuildsSingleLossFromItsLocalGroup() {
         assertThat(sources(2)).hasValue(set(0, 1, 3, 4, 5, 12));
         assertThat(sources(12)).hasValue(set(0, 1, 2, 3, 4, 5));
         assertThat(sources(2, 7, 8, 14)).hasValue(set(0, 1, 3, 4, 5, 12));
@@ -81,7 +81,7 @@ class LocalGroupsTest {
     }
 
     @Test
-    void whatIsHeldIsUsed() {
+    void prefersShardsAlreadyRead() {
         BitSet data = without(2, 12, 13, 14, 15);
         assertThat(FAMILY.sources(2, data, set(12, 13, 14, 15))).hasValue(set(0, 1, 3, 4, 5, 12));
         assertThat(FAMILY.sources(2, data, set(13, 14, 15)))
@@ -95,23 +95,23 @@ class LocalGroupsTest {
  * Sources must exist for a decodable set, be available, and number at most k.
  */
     @Test
-    void sourcesAreThereWheneverTheyCanBe() {
+    void findsSourcesWheneverDecodable() {
         for (int shards = 0; shards < 1 << TOTAL; shards++) {
-            BitSet there = BitSet.valueOf(new long[] {shards});
-            if (there.cardinality() < TOTAL - 5) {
+            BitSet available = BitSet.valueOf(new long[] {shards});
+            if (available.cardinality() < TOTAL - 5) {
                 continue;
             }
-            for (int lost = there.nextClearBit(0);
+            for (int lost = available.nextClearBit(0);
                     lost < TOTAL;
-                    lost = there.nextClearBit(lost + 1)) {
-                Optional<BitSet> found = FAMILY.sources(lost, NONE, there);
-                if (FAMILY.isDecodable(there)) {
-                    assertThat(found).as("%d of %s", lost, there).isPresent();
+                    lost = available.nextClearBit(lost + 1)) {
+                Optional<BitSet> found = FAMILY.sources(lost, NONE, available);
+                if (FAMILY.isDecodable(available)) {
+                    assertThat(found).as("%d of %s", lost, available).isPresent();
                 }
                 found.ifPresent(sources -> {
                     assertThat(sources.cardinality()).isIn(6, 12);
                     BitSet foreign = (BitSet) sources.clone();
-                    foreign.andNot(there);
+                    foreign.andNot(available);
                     assertThat(foreign.isEmpty()).isTrue();
                 });
             }
@@ -119,7 +119,7 @@ class LocalGroupsTest {
     }
 
     @Test
-    void quorumsFollowFromWhatIsSurvived() {
+    void derivesQuorumsFromLossTolerance() {
         assertThat(SCHEME.lossesSurvivedByAny(SCHEME.writeQuorum())).isEqualTo(1);
         assertThat(SCHEME.shardsRead(List.of(0))).isEqualTo(6);
         assertThat(SCHEME.shardsRead(List.of(0, 7))).isEqualTo(12);

@@ -22,7 +22,7 @@ public record ArchiveBucket(S3Bucket bucket, String prefix) implements Archive {
     @Override
     public boolean create(String name, byte[] content) throws IOException {
         try {
-            return bucket.putNew(prefix + name, content);
+            return bucket.putIfAbsent(prefix + name, content);
         } catch (InterruptedException e) {
             throw interrupted();
         }

@@ -1,7 +1,7 @@
 package io.cyxcloud.infra.archive;
 
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.infra.archive.core.Cut;
+import io.cyxcloud.infra.archive.core.ExportManifest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +19,7 @@ public final class LogCopy implements AutoCloseable {
     /**
  * The subdirectory of the node's first data directory. It holds one export per Kafka cluster.
  */
-    public static final String FOLDER = "log-copy";
+    public static final String DIRECTORY = "log-copy";
 
     private static final Logger LOG = LoggerFactory.getLogger(LogCopy.class);
 
@@ -28,31 +28,31 @@ public final class LogCopy implements AutoCloseable {
  */
     private static final int STEP_BYTES_MAX = 4 << 20;
 
-    private static final Duration BETWEEN_STEPS = Duration.ofMillis(200);
-    private static final Duration PAUSE_MAX = Duration.ofMinutes(10);
+    private static final Duration STEP_DELAY = Duration.ofMillis(200);
+    private static final Duration BACKOFF_MAX = Duration.ofMinutes(10);
     private static final Duration CLOSE_MAX = Duration.ofSeconds(3);
 
     private final KafkaAccess kafka;
-    private final Path folder;
+    private final Path directory;
     private final long bytesMax;
-    private final long everyMs;
+    private final long intervalMs;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread;
-    private long pauseMs; // this field and the next are confined to the copy thread
-    private String trouble = "";
+    private long backoffMs; // this field and the next are confined to the copy thread
+    private String lastFailure = "";
 
     /**
  * Starts copying, resuming any export already in the directory.
  * @param node the node's first data directory
  * @param bytesMax the size limit for all copies together
- * @param every the interval at which the log is polled
+ * @param interval the interval at which the log is polled
  */
-    public LogCopy(KafkaAccess kafka, Path node, long bytesMax, Duration every) {
+    public LogCopy(KafkaAccess kafka, Path node, long bytesMax, Duration interval) {
         this.kafka = kafka;
-        this.folder = node.resolve(FOLDER);
+        this.directory = node.resolve(DIRECTORY);
         this.bytesMax = bytesMax;
-        this.everyMs = every.toMillis();
-        this.pauseMs = everyMs;
+        this.intervalMs = interval.toMillis();
+        this.backoffMs = intervalMs;
         this.thread = Thread.ofPlatform().daemon().name("log-copy").start(this::run);
     }
 
@@ -79,10 +79,10 @@ public final class LogCopy implements AutoCloseable {
                     follow();
                     return;
                 } catch (IOException | RuntimeException e) {
-                    tell(String.valueOf(e.getMessage()));
+                    logStatus(String.valueOf(e.getMessage()));
                 }
-                pauseMs = Math.min(2 * pauseMs, PAUSE_MAX.toMillis());
-            } while (!isClosedIn(pauseMs));
+                backoffMs = Math.min(2 * backoffMs, BACKOFF_MAX.toMillis());
+            } while (!awaitClose(backoffMs));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // interrupted by close()
         }
@@ -92,13 +92,13 @@ public final class LogCopy implements AutoCloseable {
  * Copies until closed.
  */
     private void follow() throws IOException, InterruptedException {
-        Archive archive = new BoundedFolder(folder, cluster(), bytesMax);
-        try (LogExport export = new LogExport(kafka, archive, STEP_BYTES_MAX, this::giveWay)) {
+        Archive archive = new BoundedArchiveDirectory(directory, logId(), bytesMax);
+        try (LogExport export = new LogExport(kafka, archive, STEP_BYTES_MAX, this::throttle)) {
             do {
-                var _ = export.runOnNews();
-                pauseMs = everyMs;
-                tell("");
-            } while (!isClosedIn(everyMs));
+                var _ = export.runIfChanged();
+                backoffMs = intervalMs;
+                logStatus("");
+            } while (!awaitClose(intervalMs));
             var _ = export.run();
         }
     }
@@ -106,22 +106,22 @@ public final class LogCopy implements AutoCloseable {
     /**
  * Logs when copying stalls, with the reason, and when it resumes.
  */
-    private void tell(String failure) {
-        if (failure.equals(trouble)) {
+    private void logStatus(String failure) {
+        if (failure.equals(lastFailure)) {
             return;
         }
-        trouble = failure;
+        lastFailure = failure;
         if (failure.isEmpty()) {
-            LOG.info("{}: log copy resumed", folder);
+            LOG.info("{}: log copy resumed", directory);
         } else {
-            LOG.warn("{}: log copy paused: {}", folder, failure);
+            LOG.warn("{}: log copy paused: {}", directory, failure);
         }
     }
 
     /**
  * Returns the log's identity, which changes after an import or a reconciliation.
  */
-    private String cluster() throws InterruptedException {
+    private String logId() throws InterruptedException {
         try (Admin admin = Admin.create(kafka.with(Map.of("client.id", "cyxcloud-log-copy")))) {
             return new LogIdentity(kafka, admin).current();
         }
@@ -130,17 +130,17 @@ public final class LogCopy implements AutoCloseable {
     /**
  * Throttles catch-up, so that a large backlog does not load the disk.
  */
-    private void giveWay(Cut made) {
-        if (!made.whole()) {
+    private void throttle(ExportManifest manifest) {
+        if (!manifest.whole()) {
             try {
-                var _ = isClosedIn(BETWEEN_STEPS.toMillis());
+                var _ = awaitClose(STEP_DELAY.toMillis());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
         }
     }
 
-    private boolean isClosedIn(long ms) throws InterruptedException {
+    private boolean awaitClose(long ms) throws InterruptedException {
         return closed.await(ms, TimeUnit.MILLISECONDS);
     }
 }

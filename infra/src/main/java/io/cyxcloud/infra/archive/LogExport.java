@@ -8,8 +8,8 @@ import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.infra.OperatorException;
-import io.cyxcloud.infra.archive.CutChain.Link;
-import io.cyxcloud.infra.archive.core.Cut;
+import io.cyxcloud.infra.archive.ManifestChain.Link;
+import io.cyxcloud.infra.archive.core.ExportManifest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,23 +43,23 @@ public final class LogExport implements AutoCloseable {
     /**
  * If expected records do not arrive for this long, a partition is considered unavailable.
  */
-    private static final Duration SILENCE_MAX = Duration.ofSeconds(60);
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
 
     /**
  * The topics that grow on an idle cluster, through idle ticks and the watermarks that follow.
  */
-    private static final Set<String> MOVED_BY_TIME =
+    private static final Set<String> IDLE_TICK_TOPICS =
             Set.of(Topics.OBJECT_COMMANDS.name(), Topics.STREAM_EVENTS.name());
 
-    private static final AvroCodec<LoggedRecord> CODEC = AvroCodec.ofEvents(LoggedRecord.class);
+    private static final AvroCodec<LoggedRecord> CODEC = AvroCodec.forEvents(LoggedRecord.class);
 
     private final Admin admin;
-    private final ClosedEnds log;
+    private final CausalEndOffsets endOffsets;
     private final KafkaConsumer<byte[], byte[]> consumer;
     private final Archive archive;
     private final int stepBytesMax;
-    private final CutChain chain;
-    private final Consumer<Cut> reports;
+    private final ManifestChain chain;
+    private final Consumer<ExportManifest> onStep;
     private final LogIdentity identity;
     private final String cluster;
     private final Map<TopicPartition, Long> next = new HashMap<>();
@@ -67,33 +67,33 @@ public final class LogExport implements AutoCloseable {
 
     /**
  * Opens the export and finds the archive's last step.
- * @param reports called after each step is committed
+ * @param onStep called after each step is committed
  * @throws OperatorException if the archive belongs to another log
  */
-    public LogExport(KafkaAccess kafka, Archive archive, Consumer<Cut> reports)
+    public LogExport(KafkaAccess kafka, Archive archive, Consumer<ExportManifest> onStep)
             throws IOException, InterruptedException {
-        this(kafka, archive, STEP_BYTES_MAX, reports);
+        this(kafka, archive, STEP_BYTES_MAX, onStep);
     }
 
     /**
  * Opens the export with a smaller step size, to save memory.
  * @param stepBytesMax the uncompressed record bytes per step
  */
-    LogExport(KafkaAccess kafka, Archive archive, int stepBytesMax, Consumer<Cut> reports)
+    LogExport(KafkaAccess kafka, Archive archive, int stepBytesMax, Consumer<ExportManifest> onStep)
             throws IOException, InterruptedException {
         this.archive = archive;
         this.stepBytesMax = stepBytesMax;
-        this.chain = new CutChain(archive);
-        this.reports = reports;
+        this.chain = new ManifestChain(archive);
+        this.onStep = onStep;
         this.admin = Admin.create(kafka.with(Map.of("client.id", "cyxcloud-export")));
-        this.log = new ClosedEnds(admin);
+        this.endOffsets = new CausalEndOffsets(admin);
         this.consumer = consumer(kafka);
         try {
             this.identity = new LogIdentity(kafka, admin);
             this.cluster = identity.current();
             this.last = chain.last().orElse(null);
             if (last != null) {
-                resume(last.cut());
+                resume(last.manifest());
             }
         } catch (IOException | InterruptedException | RuntimeException e) {
             close();
@@ -109,7 +109,7 @@ public final class LogExport implements AutoCloseable {
         }
     }
 
-    private void resume(Cut done) {
+    private void resume(ExportManifest done) {
         requireSameLog(done.cluster(), cluster);
         done.ends()
                 .forEach((topic, ends) -> {
@@ -123,49 +123,49 @@ public final class LogExport implements AutoCloseable {
  * Exports up to the log's current end offsets.
  * @return the last step, or empty if there was nothing new
  */
-    public Optional<Cut> run() throws IOException, InterruptedException {
-        return run(System.currentTimeMillis(), log.take());
+    public Optional<ExportManifest> run() throws IOException, InterruptedException {
+        return run(System.currentTimeMillis(), endOffsets.snapshot());
     }
 
     /**
  * Like {@link #run()}, but skips the export if only the idle tick topics grew, so that an idle cluster produces no files. A very recent small object may have to wait for the next run.
  */
-    public Optional<Cut> runOnNews() throws IOException, InterruptedException {
+    public Optional<ExportManifest> runIfChanged() throws IOException, InterruptedException {
         long nowMs = System.currentTimeMillis();
-        Map<TopicPartition, Long> ends = log.take();
-        boolean news =
+        Map<TopicPartition, Long> ends = endOffsets.snapshot();
+        boolean changed =
                 ends.entrySet().stream()
-                        .filter(end -> !MOVED_BY_TIME.contains(end.getKey().topic()))
+                        .filter(end -> !IDLE_TICK_TOPICS.contains(end.getKey().topic()))
                         .anyMatch(end -> end.getValue() > next.getOrDefault(end.getKey(), 0L));
-        return news ? run(nowMs, ends) : Optional.empty();
+        return changed ? run(nowMs, ends) : Optional.empty();
     }
 
-    private Optional<Cut> run(long nowMs, Map<TopicPartition, Long> ends)
+    private Optional<ExportManifest> run(long nowMs, Map<TopicPartition, Long> ends)
             throws IOException, InterruptedException {
         requireSameLog(cluster, identity.current());
-        requireWhole(ends);
+        requireContiguous(ends);
         consumer.assign(ends.keySet());
         consumer.resume(ends.keySet());
         ends.keySet()
                 .forEach(partition -> consumer.seek(partition, next.getOrDefault(partition, 0L)));
-        Optional<Cut> made = step(ends, nowMs);
-        while (made.isPresent() && !made.get().whole()) {
-            made = step(ends, nowMs);
+        Optional<ExportManifest> manifest = step(ends, nowMs);
+        while (manifest.isPresent() && !manifest.get().whole()) {
+            manifest = step(ends, nowMs);
         }
-        return made;
+        return manifest;
     }
 
     /**
  * Rejects an export that would have a gap or would continue a different log.
  */
-    private void requireWhole(Map<TopicPartition, Long> ends) throws InterruptedException {
-        Map<TopicPartition, Long> begins = log.begins(ends.keySet());
+    private void requireContiguous(Map<TopicPartition, Long> ends) throws InterruptedException {
+        Map<TopicPartition, Long> startOffsets = endOffsets.startOffsets(ends.keySet());
         for (Map.Entry<TopicPartition, Long> end : ends.entrySet()) {
             TopicPartition partition = end.getKey();
             long from = next.computeIfAbsent(partition, _ -> 0L);
-            if (begins.getOrDefault(partition, 0L) > from) {
+            if (startOffsets.getOrDefault(partition, 0L) > from) {
                 throw new OperatorException(
-                        "%s begins at %d: earlier records were deleted before they were exported".formatted(partition, begins.get(partition)));
+                        "%s begins at %d: earlier records were deleted before they were exported".formatted(partition, startOffsets.get(partition)));
             }
             if (end.getValue() < from) {
                 throw new OperatorException(
@@ -174,12 +174,12 @@ public final class LogExport implements AutoCloseable {
         }
     }
 
-    private Optional<Cut> step(Map<TopicPartition, Long> ends, long nowMs) throws IOException {
+    private Optional<ExportManifest> step(Map<TopicPartition, Long> ends, long nowMs) throws IOException {
         int count = 0;
         byte[] file;
         try (ContainerFile<LoggedRecord> records = new ContainerFile<>(CODEC)) {
             long bytes = 0;
-            long heardNs = System.nanoTime();
+            long lastProgressNs = System.nanoTime();
             while (pauseAtEnd(ends) && bytes < stepBytesMax) {
                 int before = count;
                 ConsumerRecords<byte[], byte[]> polled = consumer.poll(POLL_MAX);
@@ -191,41 +191,41 @@ public final class LogExport implements AutoCloseable {
                         count++;
                     }
                 }
-                heardNs = count > before ? System.nanoTime() : heardNs;
-                requireProgress(heardNs);
+                lastProgressNs = count > before ? System.nanoTime() : lastProgressNs;
+                requireProgress(lastProgressNs);
             }
             file = records.finish();
         }
-        boolean whole = !pauseAtEnd(ends);
+        boolean consistent = !pauseAtEnd(ends);
         ends.forEach((partition, end) ->
                 next.put(partition, Math.min(end, consumer.position(partition))));
-        if (count == 0 && (last == null || last.cut().whole())) {
+        if (count == 0 && (last == null || last.manifest().whole())) {
             return Optional.empty();
         }
-        return Optional.of(add(file, count, whole, nowMs));
+        return Optional.of(add(file, count, consistent, nowMs));
     }
 
-    private Cut add(byte[] file, int recordCount, boolean whole, long nowMs) throws IOException {
+    private ExportManifest add(byte[] file, int recordCount, boolean consistent, long nowMs) throws IOException {
         Link before = last;
-        long number = before == null ? 1 : before.cut().number() + 1;
-        String digest = CutChain.digest(file);
-        Cut cut =
-                new Cut(
-                        Cut.FORMAT,
+        long number = before == null ? 1 : before.manifest().number() + 1;
+        String digest = ManifestChain.digest(file);
+        ExportManifest manifest =
+                new ExportManifest(
+                        ExportManifest.FORMAT,
                         number,
                         before == null ? "" : before.digest(),
                         nowMs,
                         cluster,
-                        whole,
-                        Cut.records(number, digest),
+                        consistent,
+                        ExportManifest.recordsName(number, digest),
                         digest,
                         recordCount,
-                        before == null ? 0 : before.cut().recordsSoFar(),
+                        before == null ? 0 : before.manifest().recordsSoFar(),
                         byTopic());
-        var _ = archive.create(cut.file(), file); // the name is content-addressed, so an existing file is identical
-        last = chain.add(cut);
-        reports.accept(cut);
-        return cut;
+        var _ = archive.create(manifest.file(), file); // the name is content-addressed, so an existing file is identical
+        last = chain.add(manifest);
+        onStep.accept(manifest);
+        return manifest;
     }
 
     private static long endOf(
@@ -246,8 +246,8 @@ public final class LogExport implements AutoCloseable {
         return done.size() < ends.size();
     }
 
-    private static void requireProgress(long heardNs) {
-        if (System.nanoTime() - heardNs > SILENCE_MAX.toNanos()) {
+    private static void requireProgress(long lastProgressNs) {
+        if (System.nanoTime() - lastProgressNs > STALL_TIMEOUT.toNanos()) {
             throw new OperatorException(
                     "the export stalled before the end of the log; check that all partitions are online");
         }
@@ -282,7 +282,7 @@ public final class LogExport implements AutoCloseable {
 
     @Override
     public void close() {
-        KafkaAccess.letGo(consumer);
+        KafkaAccess.closeQuickly(consumer);
         admin.close(Duration.ofSeconds(1));
     }
 

@@ -5,7 +5,7 @@ import io.cyxcloud.events.log.IntegrityView;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.infra.OperatorException;
-import io.cyxcloud.infra.broker.AdminAnswers;
+import io.cyxcloud.infra.broker.AdminFutures;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -27,7 +27,7 @@ final class LogIdentity {
     LogIdentity(KafkaAccess kafka, Admin admin) throws InterruptedException {
         this.kafka = kafka;
         this.admin = admin;
-        this.clusterId = AdminAnswers.get(admin.describeCluster().clusterId());
+        this.clusterId = AdminFutures.get(admin.describeCluster().clusterId());
     }
 
     /**
@@ -38,7 +38,7 @@ final class LogIdentity {
      */
     String current() throws InterruptedException {
         long end =
-                AdminAnswers.get(
+                AdminFutures.get(
                                 admin.listOffsets(Map.of(INTEGRITY, OffsetSpec.latest()))
                                         .partitionResult(INTEGRITY))
                         .offset();

@@ -7,7 +7,7 @@ import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.infra.OperatorException;
-import io.cyxcloud.infra.archive.core.Cut;
+import io.cyxcloud.infra.archive.core.ExportManifest;
 import io.cyxcloud.infra.broker.BrokerLink;
 import io.cyxcloud.infra.broker.TopicDefinition;
 import io.cyxcloud.infra.config.CyxConfig;
@@ -27,37 +27,37 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores an exported log into a new Kafka cluster, preserving each record's key, value, headers, timestamp, partition and order. In {@link Topics#isPositioned positioned} topics, offsets are preserved too. In other topics they shift, because transaction markers are not exported. Blocking and not thread-safe.
+ * Restores an exported log into a new Kafka cluster, preserving each record's key, value, headers, timestamp, partition and order. In {@link Topics#hasReferencedOffsets positioned} topics, offsets are preserved too. In other topics they shift, because transaction markers are not exported. Blocking and not thread-safe.
  */
 public final class LogImport {
     /**
  * The progress of an import.
- * @param cut the last step read
+ * @param manifest the last step read
  * @param recordTotal the number of records in all steps
  * @param elapsed the time since the first step began
  */
-    public record Progress(Cut cut, long recordTotal, Duration elapsed) {
+    public record Progress(ExportManifest manifest, long recordTotal, Duration elapsed) {
         public long recordsPerSecond() {
-            return cut.recordsSoFar() * 1_000_000_000L / Math.max(1, elapsed.toNanos());
+            return manifest.recordsSoFar() * 1_000_000_000L / Math.max(1, elapsed.toNanos());
         }
     }
 
-    private static final int WRITE_MAX_MS = 60_000;
+    private static final int WRITE_TIMEOUT_MS = 60_000;
 
     private final CyxConfig.Kafka kafka;
     private final Archive archive;
-    private final Consumer<Progress> reports;
+    private final Consumer<Progress> onProgress;
     private final Map<TopicPartition, Long> next = new HashMap<>();
     private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
 
     /**
  * Prepares an import.
- * @param reports called after each step
+ * @param onProgress called after each step
  */
-    public LogImport(CyxConfig.Kafka kafka, Archive archive, Consumer<Progress> reports) {
+    public LogImport(CyxConfig.Kafka kafka, Archive archive, Consumer<Progress> onProgress) {
         this.kafka = kafka;
         this.archive = archive;
-        this.reports = reports;
+        this.onProgress = onProgress;
     }
 
     /**
@@ -65,56 +65,56 @@ public final class LogImport {
  * @return that step's manifest
  * @throws OperatorException if the brokers already have a log or the export is damaged; an import cannot be resumed
  */
-    public Cut run() throws IOException, InterruptedException {
-        CutChain chain = new CutChain(archive);
-        Cut last = chain.lastWhole();
+    public ExportManifest run() throws IOException, InterruptedException {
+        ManifestChain chain = new ManifestChain(archive);
+        ExportManifest last = chain.lastConsistent();
         try (Admin admin =
                 Admin.create(
                         BrokerLink.access(kafka).with(Map.of("client.id", "cyxcloud-import")))) {
-            EmptyLog log = new EmptyLog(admin, kafka);
+            ImportTarget log = new ImportTarget(admin, kafka);
             log.begin(partitionCounts(last));
             write(chain, last);
             log.requireEnds(next);
             try (BrokerLink broker = new BrokerLink(kafka)) {
                 var _ = broker.createTopics(); // creates the topics that are not exported
             }
-            log.end();
+            log.finish();
         }
         return last;
     }
 
-    private void write(CutChain chain, Cut last) throws IOException {
+    private void write(ManifestChain chain, ExportManifest last) throws IOException {
         KafkaProducer<byte[], byte[]> producer = producer();
         try {
             copy(chain, last, producer);
-            fill(last, producer);
+            pad(last, producer);
             producer.flush();
-            requireSound();
+            throwIfFailed();
         } finally {
             producer.close(Duration.ZERO); // anything still unsent has failed
         }
     }
 
-    private void copy(CutChain chain, Cut last, KafkaProducer<byte[], byte[]> producer)
+    private void copy(ManifestChain chain, ExportManifest last, KafkaProducer<byte[], byte[]> producer)
             throws IOException {
-        long beganNs = System.nanoTime();
-        chain.walk(
+        long startNs = System.nanoTime();
+        chain.scan(
                 last,
-                (cut, records) -> {
+                (manifest, records) -> {
                     records.forEach(record -> append(record, producer));
-                    reports.accept(
+                    onProgress.accept(
                             new Progress(
-                                    cut,
+                                    manifest,
                                     last.recordsSoFar(),
-                                    Duration.ofNanos(System.nanoTime() - beganNs)));
+                                    Duration.ofNanos(System.nanoTime() - startNs)));
                 });
     }
 
     private void append(LoggedRecord record, KafkaProducer<byte[], byte[]> producer) {
         TopicPartition partition = new TopicPartition(record.topic(), record.partition());
         long timestampMs = Math.max(0, record.timestampMs()); // a producer rejects negative ones
-        if (Topics.isPositioned(record.topic())) {
-            fill(partition, record.offset(), timestampMs, producer);
+        if (Topics.hasReferencedOffsets(record.topic())) {
+            pad(partition, record.offset(), timestampMs, producer);
         }
         RecordHeaders headers = new RecordHeaders();
         for (LoggedHeader header : record.headers()) {
@@ -134,11 +134,11 @@ public final class LogImport {
     /**
  * Pads positioned partitions to their exported end offsets, which readers compare positions with.
  */
-    private void fill(Cut last, KafkaProducer<byte[], byte[]> producer) {
+    private void pad(ExportManifest last, KafkaProducer<byte[], byte[]> producer) {
         last.ends()
                 .forEach((topic, ends) -> {
-                    for (int p = 0; p < ends.size() && Topics.isPositioned(topic); p++) {
-                        fill(new TopicPartition(topic, p), ends.get(p), last.madeMs(), producer);
+                    for (int p = 0; p < ends.size() && Topics.hasReferencedOffsets(topic); p++) {
+                        pad(new TopicPartition(topic, p), ends.get(p), last.madeMs(), producer);
                     }
                 });
     }
@@ -146,7 +146,7 @@ public final class LogImport {
     /**
  * Fills an offset gap with empty records, which every fold skips.
  */
-    private void fill(
+    private void pad(
             TopicPartition partition,
             long upTo,
             long timestampMs,
@@ -166,18 +166,18 @@ public final class LogImport {
 
     private void send(
             ProducerRecord<byte[], byte[]> record, KafkaProducer<byte[], byte[]> producer) {
-        requireSound();
+        throwIfFailed();
         TopicPartition partition = new TopicPartition(record.topic(), record.partition());
         long expected = next.merge(partition, 1L, Long::sum) - 1;
         var _ =
                 producer.send(
                         record,
-                        (written, refused) -> {
-                            if (refused == null) {
+                        (written, error) -> {
+                            if (error == null) {
                                 requireCopied(record, expected, written);
                             } else {
-                                String why = "cannot write to " + partition + ": " + refused;
-                                fail(new OperatorException(again(why), refused));
+                                String reason = "cannot write to " + partition + ": " + error;
+                                fail(new OperatorException(withRetryHint(reason), error));
                             }
                         });
     }
@@ -188,30 +188,30 @@ public final class LogImport {
     private void requireCopied(
             ProducerRecord<byte[], byte[]> record, long expected, RecordMetadata written) {
         if (written.hasOffset() && written.offset() != expected) {
-            String why =
+            String reason =
                     "another producer is writing to %s: expected offset %d, got %d".formatted(record.topic(), expected, written.offset());
-            fail(new OperatorException(again(why)));
+            fail(new OperatorException(withRetryHint(reason)));
         } else if (written.timestamp() != record.timestamp()) {
-            fail(new OperatorException(again(record.topic() + " overwrites record timestamps")));
+            fail(new OperatorException(withRetryHint(record.topic() + " overwrites record timestamps")));
         }
     }
 
-    private void fail(OperatorException why) {
-        failure.compareAndSet(null, why);
+    private void fail(OperatorException reason) {
+        failure.compareAndSet(null, reason);
     }
 
-    private static String again(String why) {
-        return why + ". To try again: " + TopicDefinition.BEGIN_ANEW;
+    private static String withRetryHint(String reason) {
+        return reason + ". To try again: " + TopicDefinition.RETRY_IMPORT_ADVICE;
     }
 
-    private void requireSound() {
+    private void throwIfFailed() {
         RuntimeException failed = failure.get();
         if (failed != null) {
             throw failed;
         }
     }
 
-    private static Map<Topic<?>, Integer> partitionCounts(Cut last) {
+    private static Map<Topic<?>, Integer> partitionCounts(ExportManifest last) {
         Map<String, Topic<?>> known = new HashMap<>();
         Topics.ALL.forEach(topic -> known.put(topic.name(), topic));
         Map<Topic<?>, Integer> counts = new HashMap<>();
@@ -245,8 +245,8 @@ public final class LogImport {
                                         Map.entry("enable.idempotence", true),
                                         Map.entry("max.in.flight.requests.per.connection", 1),
                                         Map.entry("request.timeout.ms", 15_000),
-                                        Map.entry("delivery.timeout.ms", WRITE_MAX_MS),
-                                        Map.entry("max.block.ms", WRITE_MAX_MS),
+                                        Map.entry("delivery.timeout.ms", WRITE_TIMEOUT_MS),
+                                        Map.entry("max.block.ms", WRITE_TIMEOUT_MS),
                                         Map.entry("linger.ms", 10),
                                         Map.entry("batch.size", 256 << 10),
                                         Map.entry("max.request.size", Topics.RECORD_BYTES_MAX),

@@ -30,13 +30,13 @@ public final class Audit {
     /**
  * Long enough for an acknowledgement in flight to be logged and folded.
  */
-    private static final Duration SECOND_LOOK_AFTER = Duration.ofSeconds(3);
+    private static final Duration RECHECK_DELAY = Duration.ofSeconds(3);
 
     private static final int BUCKETS_PER_PAGE = 1_000;
 
     /**
  * The audit's counts and findings.
- * @param whole whether the audit was complete; false if it stopped because of too many findings
+ * @param complete whether the audit was complete; false if it stopped because of too many findings
  */
     public record Result(
             long streams,
@@ -45,19 +45,19 @@ public final class Audit {
             long inventoried,
             long bytesRead,
             List<Finding> findings,
-            boolean whole) {
+            boolean complete) {
         public Result {
             findings = List.copyOf(findings);
         }
     }
 
     private final Metadata metadata;
-    private final StreamWalk walk;
+    private final BucketStreamScanner scanner;
     private final NodeShards nodes;
     private final StreamAudit streams;
     private final NodeAudit inventories;
     private final AuditCounts counts = new AuditCounts();
-    private final Findings findings = Findings.ofEachUse();
+    private final Findings findings = Findings.perUse();
     private final Consumer<Result> progress;
 
     /**
@@ -72,7 +72,7 @@ public final class Audit {
             boolean deep,
             Consumer<Result> progress) {
         this.metadata = metadata;
-        this.walk = new StreamWalk(metadata);
+        this.scanner = new BucketStreamScanner(metadata);
         this.nodes = new NodeShards(client, map);
         this.streams = new StreamAudit(metadata, nodes, counts, deep);
         this.inventories = new NodeAudit(metadata, nodes, counts);
@@ -100,44 +100,44 @@ public final class Audit {
 
     private Result run(Iterator<BucketRow> buckets, List<NodeInfo> members)
             throws InterruptedException {
-        try (Crew crew = crew()) {
-            Listed listed = new Listed(crew);
+        try (AuditWorkerPool workers = newWorkerPool()) {
+            AuditVisitor listed = new AuditVisitor(workers);
             while (buckets.hasNext() && !listed.isFull()) {
                 try {
-                    walk.walk(buckets.next(), listed);
+                    scanner.scan(buckets.next(), listed);
                 } catch (NoSuchBucketException e) {
                     // the bucket was deleted during the audit
                 }
             }
             for (NodeInfo member : members) {
-                if (nodes.answers(member.id())) {
-                    crew.run(() -> inventories.look(member.id(), findings));
+                if (nodes.shouldQuery(member.id())) {
+                    workers.run(() -> inventories.check(member.id(), findings));
                 }
             }
-            crew.finish();
+            workers.finish();
         }
-        boolean whole = !findings.isFull();
-        Findings left = Findings.ofEachSubject();
+        boolean complete = !findings.isFull();
+        Findings confirmed = Findings.perSubject();
         if (findings.count() > 0) {
-            lookAgain(left);
+            recheck(confirmed);
         }
-        nodes.passedOver().findings(nodes.map(), !members.isEmpty()).forEach(left::add);
-        return result(left.all(), whole);
+        nodes.skipped().findings(nodes.map(), !members.isEmpty()).forEach(confirmed::add);
+        return result(confirmed.all(), complete);
     }
 
-    private void lookAgain(Findings left) throws InterruptedException {
-        Thread.sleep(SECOND_LOOK_AFTER);
-        nodes.forgive();
-        SecondLook again = new SecondLook(new AskedAgain(metadata, walk, nodes));
-        try (Crew crew = crew()) {
+    private void recheck(Findings confirmed) throws InterruptedException {
+        Thread.sleep(RECHECK_DELAY);
+        nodes.resetUnresponsive();
+        FindingRechecker recheck = new FindingRechecker(new ClusterRecheckSources(metadata, scanner, nodes));
+        try (AuditWorkerPool workers = newWorkerPool()) {
             for (Finding finding : findings.all()) {
-                crew.run(() -> again.left(finding).forEach(left::add));
+                workers.run(() -> recheck.recheck(finding).forEach(confirmed::add));
             }
-            crew.finish();
+            workers.finish();
         }
     }
 
-    private Result result(List<Finding> found, boolean whole) {
+    private Result result(List<Finding> found, boolean complete) {
         return new Result(
                 counts.streams.sum(),
                 counts.chunks.sum(),
@@ -145,28 +145,28 @@ public final class Audit {
                 counts.inventoried.sum(),
                 counts.bytesRead.sum(),
                 found,
-                whole);
+                complete);
     }
 
-    private Crew crew() {
-        return new Crew(findings, () -> progress.accept(result(findings.all(), false)));
+    private AuditWorkerPool newWorkerPool() {
+        return new AuditWorkerPool(findings, () -> progress.accept(result(findings.all(), false)));
     }
 
     /**
  * Submits each listed stream to the worker pool.
  */
-    private final class Listed implements StreamWalk.Visitor {
-        private final Crew crew;
+    private final class AuditVisitor implements BucketStreamScanner.Visitor {
+        private final AuditWorkerPool workers;
 
-        Listed(Crew crew) {
-            this.crew = crew;
+        AuditVisitor(AuditWorkerPool workers) {
+            this.workers = workers;
         }
 
         @Override
         public void version(BucketRow bucket, ListedVersion version) {
-            crew.run(() ->
-                    walk.uses(bucket, version.key(), version.name())
-                            .forEach(use -> streams.look(use, findings)));
+            workers.run(() ->
+                    scanner.uses(bucket, version.key(), version.name())
+                            .forEach(use -> streams.check(use, findings)));
         }
 
         @Override
@@ -174,7 +174,7 @@ public final class Audit {
             int after = 0;
             while (!isFull()) {
                 Optional<PartPage> page =
-                        walk.parts(bucket.bucket(), upload.key(), upload.upload(), after);
+                        scanner.parts(bucket.bucket(), upload.key(), upload.upload(), after);
                 if (page.isEmpty() || page.get().parts().isEmpty()) {
                     return;
                 }
@@ -187,7 +187,7 @@ public final class Audit {
                                     upload.upload(),
                                     part.number(),
                                     part.stream());
-                    crew.run(() -> streams.look(use, findings));
+                    workers.run(() -> streams.check(use, findings));
                 }
                 if (!page.get().truncated()) {
                     return;
@@ -198,7 +198,7 @@ public final class Audit {
 
         @Override
         public boolean isFull() {
-            crew.rethrow();
+            workers.rethrow();
             return findings.isFull();
         }
     }

@@ -7,7 +7,7 @@ import io.cyxcloud.infra.audit.core.FindingKind;
 import io.cyxcloud.infra.audit.core.StreamUse;
 import io.cyxcloud.shardstore.inventory.core.Difference;
 import io.cyxcloud.shardstore.inventory.core.Difference.Absent;
-import io.cyxcloud.shardstore.inventory.core.Difference.Misfit;
+import io.cyxcloud.shardstore.inventory.core.Difference.SizeMismatch;
 import io.cyxcloud.shardstore.inventory.core.Difference.Uncounted;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -33,10 +33,10 @@ final class Differences {
                             use,
                             uncounted.shard(),
                             node,
-                            "last known state: " + word(uncounted.lastWord()));
-            case Misfit misfit ->
+                            "last known state: " + stateName(uncounted.recordedState()));
+            case SizeMismatch misfit ->
                     Finding.ofShard(
-                            FindingKind.SHARD_MISFIT,
+                            FindingKind.SHARD_WRONG_SIZE,
                             use,
                             misfit.shard(),
                             node,
@@ -44,7 +44,7 @@ final class Differences {
         };
     }
 
-    private static String word(@Nullable ShardState lastWord) {
-        return lastWord == null ? "none" : lastWord.name().toLowerCase(Locale.ROOT);
+    private static String stateName(@Nullable ShardState lastState) {
+        return lastState == null ? "none" : lastState.name().toLowerCase(Locale.ROOT);
     }
 }

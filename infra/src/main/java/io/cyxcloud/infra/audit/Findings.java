@@ -23,14 +23,14 @@ final class Findings {
     /**
  * Creates a set for scanning. It keeps one finding per referencing object, because any of them may be deleted before the recheck.
  */
-    static Findings ofEachUse() {
-        return new Findings(Finding::sighting);
+    static Findings perUse() {
+        return new Findings(Finding::subjectWithUse);
     }
 
     /**
  * Creates a set for reporting. It keeps one finding per subject, preferring one with a referencing object.
  */
-    static Findings ofEachSubject() {
+    static Findings perSubject() {
         return new Findings(Finding::subject);
     }
 
@@ -51,7 +51,7 @@ final class Findings {
     /**
  * Returns whether the audit should stop.
  */
-    synchronized boolean isEnded() {
+    synchronized boolean shouldStop() {
         return stopped || isFull();
     }
 

@@ -92,9 +92,9 @@ public final class InterruptedWrites {
     private void run(KafkaAccess kafka) {
         try {
             List<ChunkPlaced> pending = newestPlacements(kafka);
-            long beganNs = System.nanoTime();
+            long startNs = System.nanoTime();
             Duration pause = RETRY_INTERVAL;
-            while (!pending.isEmpty() && System.nanoTime() - beganNs < RETRIES_MAX.toNanos()) {
+            while (!pending.isEmpty() && System.nanoTime() - startNs < RETRIES_MAX.toNanos()) {
                 Thread.sleep(pause);
                 pending = check(pending);
                 pause = pause.plus(RETRY_INTERVAL);
@@ -109,7 +109,7 @@ public final class InterruptedWrites {
 
     /** Reports the absent shards of these chunks, and returns the chunks to check again later. */
     List<ChunkPlaced> check(List<ChunkPlaced> chunks) throws InterruptedException {
-        List<ChunkPlaced> again = new ArrayList<>();
+        List<ChunkPlaced> retryLater = new ArrayList<>();
         Set<NodeId> unreachable = new HashSet<>();
         for (ChunkPlaced placed : chunks) {
             ChunkId chunk = placed.chunk();
@@ -120,15 +120,15 @@ public final class InterruptedWrites {
                 for (ChunkLocation location : directory.locate(chunk.stream(), chunk.index(), 1)) {
                     boolean inFlight = clock.millis() - placed.placedMs() < AGE_MIN.toMillis();
                     if (inFlight || !check(location, unreachable)) {
-                        again.add(placed);
+                        retryLater.add(placed);
                     }
                 }
             } catch (RuntimeException e) {
                 LOG.debug("{} cannot be located yet", chunk, e);
-                again.add(placed);
+                retryLater.add(placed);
             }
         }
-        return again;
+        return retryLater;
     }
 
     /** Returns false, and reports nothing, when a node cannot be reached. */
@@ -173,7 +173,7 @@ public final class InterruptedWrites {
     }
 
     private static List<ChunkPlaced> newestPlacements(KafkaAccess kafka) {
-        AvroCodec<PlacementEvent> codec = AvroCodec.ofEvents(PlacementEvent.class);
+        AvroCodec<PlacementEvent> codec = AvroCodec.forEvents(PlacementEvent.class);
         List<ChunkPlaced> newest = new ArrayList<>();
         KafkaConsumer<byte[], byte[]> consumer =
                 kafka.reader(Map.of("auto.offset.reset", "earliest"));
@@ -200,7 +200,7 @@ public final class InterruptedWrites {
                 }
             }
         } finally {
-            KafkaAccess.letGo(consumer);
+            KafkaAccess.closeQuickly(consumer);
         }
         return newest.reversed();
     }

@@ -2,9 +2,9 @@ package io.cyxcloud.infra.audit;
 
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.infra.audit.core.Finding;
-import io.cyxcloud.infra.wiring.HeldInMetadata;
+import io.cyxcloud.infra.wiring.MetadataShardSource;
 import io.cyxcloud.placement.client.Metadata;
-import io.cyxcloud.shardstore.inventory.KnownShards;
+import io.cyxcloud.shardstore.inventory.MetadataInventory;
 import io.cyxcloud.shardstore.inventory.core.PairedInventories;
 import io.cyxcloud.shardstore.inventory.core.ShardPair;
 import io.cyxcloud.shardstore.protocol.ShardRange;
@@ -26,23 +26,23 @@ final class NodeAudit {
     /**
  * Returns the shards that metadata records for a node.
  */
-    static KnownShards known(Metadata metadata, NodeId node) {
-        return new KnownShards(new HeldInMetadata(() -> metadata, node));
+    static MetadataInventory known(Metadata metadata, NodeId node) {
+        return new MetadataInventory(new MetadataShardSource(() -> metadata, node));
     }
 
-    void look(NodeId node, Findings findings) {
+    void check(NodeId node, Findings findings) {
         try {
             PairedInventories pairs =
                     new PairedInventories(
                             nodes.list(node, ShardRange.all()), known(metadata, node).all());
-            while (pairs.hasNext() && !findings.isEnded()) {
+            while (pairs.hasNext() && !findings.shouldStop()) {
                 ShardPair pair = pairs.next();
                 counts.inventoried.increment();
                 pair.difference()
                         .map(difference -> Differences.finding(null, node, difference))
                         .ifPresent(findings::add);
             }
-        } catch (NodeShards.SilentException e) {
+        } catch (NodeShards.UnresponsiveNodeException e) {
             findings.add(Finding.ofNode(node, String.valueOf(e.getMessage())));
         }
     }

@@ -5,9 +5,9 @@ import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.ShardId;
-import io.cyxcloud.infra.audit.core.PassedOver;
+import io.cyxcloud.infra.audit.core.SkippedNodes;
 import io.cyxcloud.shardstore.client.ShardClient;
-import io.cyxcloud.shardstore.inventory.ListedShards;
+import io.cyxcloud.shardstore.inventory.InventoryIterator;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.cyxcloud.shardstore.protocol.ShardRange;
@@ -23,32 +23,32 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queries storage nodes about their shards. An unresponsive node is skipped until {@link #forgive} is called. Thread-safe. Blocking, and intended for virtual threads.
+ * Queries storage nodes about their shards. An unresponsive node is skipped until {@link #resetUnresponsive} is called. Thread-safe. Blocking, and intended for virtual threads.
  */
 final class NodeShards {
     /**
  * A node has two read threads. More concurrent requests would crowd clients out of its queue.
  */
-    private static final int ASKED_AT_ONCE_MAX = 4;
+    private static final int REQUESTS_PER_NODE_MAX = 4;
 
-    private static final long PATIENCE_NS = Duration.ofSeconds(20).toNanos();
-    private static final long PAUSE_MS_MIN = 100;
+    private static final long RETRY_TIMEOUT_NS = Duration.ofSeconds(20).toNanos();
+    private static final long BACKOFF_MS_MIN = 100;
 
     /**
  * Signals that a node did not respond.
  */
-    static final class SilentException extends RuntimeException {
+    static final class UnresponsiveNodeException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        SilentException(String reason, @Nullable Throwable cause) {
+        UnresponsiveNodeException(String reason, @Nullable Throwable cause) {
             super(reason, cause);
         }
     }
 
     private final ShardClient client;
     private final Supplier<ClusterMap> map;
-    private final Map<NodeId, String> silent = new ConcurrentHashMap<>();
-    private final PassedOver passedOver = new PassedOver();
+    private final Map<NodeId, String> unresponsive = new ConcurrentHashMap<>();
+    private final SkippedNodes skipped = new SkippedNodes();
     private final Map<NodeId, Semaphore> slots = new ConcurrentHashMap<>();
 
     NodeShards(ShardClient client, Supplier<ClusterMap> map) {
@@ -63,36 +63,36 @@ final class NodeShards {
     /**
  * Allows unresponsive nodes to be queried again.
  */
-    void forgive() {
-        silent.clear();
+    void resetUnresponsive() {
+        unresponsive.clear();
     }
 
     /**
  * Returns false for a node that has failed, has left the cluster, or was unresponsive earlier.
  */
-    boolean answers(NodeId node) {
-        if (map().node(node).filter(found -> found.health().keepsShards()).isEmpty()) {
-            passedOver.add(node);
+    boolean shouldQuery(NodeId node) {
+        if (map().node(node).filter(found -> found.health().shardsAvailable()).isEmpty()) {
+            skipped.add(node);
             return false;
         }
-        return !silent.containsKey(node);
+        return !unresponsive.containsKey(node);
     }
 
     /**
- * Returns the nodes that {@link #answers} skipped as failed or departed.
+ * Returns the nodes that {@link #shouldQuery} skipped as failed or departed.
  */
-    PassedOver passedOver() {
-        return passedOver;
+    SkippedNodes skipped() {
+        return skipped;
     }
 
-    ListedShards list(NodeId node, ShardRange range) {
-        return new ListedShards(
-                (left, countMax) -> ask(node, at -> client.list(node, at, left, countMax)), range);
+    InventoryIterator list(NodeId node, ShardRange range) {
+        return new InventoryIterator(
+                (remaining, countMax) -> query(node, endpoint -> client.list(node, endpoint, remaining, countMax)), range);
     }
 
     Optional<ShardStat> stat(NodeId node, ShardId shard) {
         try {
-            return Optional.of(ask(node, at -> client.stat(node, at, shard)));
+            return Optional.of(query(node, endpoint -> client.stat(node, endpoint, shard)));
         } catch (ShardException e) {
             if (e.failure() == ShardFailure.NOT_FOUND) {
                 return Optional.empty();
@@ -106,59 +106,59 @@ final class NodeShards {
  * @throws ShardException CORRUPT or NOT_FOUND, as reported by the node
  */
     ShardStat verify(NodeId node, ShardId shard) {
-        return ask(node, at -> client.verify(node, at, shard));
+        return query(node, endpoint -> client.verify(node, endpoint, shard));
     }
 
-    private interface Question<T> {
-        CompletableFuture<T> to(NodeEndpoint at);
+    private interface NodeRequest<T> {
+        CompletableFuture<T> send(NodeEndpoint endpoint);
     }
 
-    private <T> T ask(NodeId node, Question<T> question) {
+    private <T> T query(NodeId node, NodeRequest<T> request) {
         NodeInfo info =
                 map().node(node)
                         .orElseThrow(() ->
-                                new SilentException(node + " is not in the cluster map", null));
-        Semaphore slot = slots.computeIfAbsent(node, _ -> new Semaphore(ASKED_AT_ONCE_MAX));
+                                new UnresponsiveNodeException(node + " is not in the cluster map", null));
+        Semaphore slot = slots.computeIfAbsent(node, _ -> new Semaphore(REQUESTS_PER_NODE_MAX));
         slot.acquireUninterruptibly();
         try {
-            return ask(node, info.endpoint(), question);
+            return query(node, info.endpoint(), request);
         } finally {
             slot.release();
         }
     }
 
-    private <T> T ask(NodeId node, NodeEndpoint at, Question<T> question) {
-        long untilNs = System.nanoTime() + PATIENCE_NS;
+    private <T> T query(NodeId node, NodeEndpoint endpoint, NodeRequest<T> request) {
+        long untilNs = System.nanoTime() + RETRY_TIMEOUT_NS;
         while (true) {
             try {
-                return question.to(at).join();
+                return request.send(endpoint).join();
             } catch (CompletionException e) {
                 ShardException failure = ShardException.of(e);
                 switch (failure.failure()) {
                     case NOT_FOUND, CORRUPT -> throw failure;
                     case BUSY, UNAVAILABLE, TIMEOUT -> {
                         if (System.nanoTime() - untilNs > 0) {
-                            throw given(node, failure);
+                            throw markUnresponsive(node, failure);
                         }
                         pause(failure.retryAfterMs());
                     }
-                    case DISK_FULL, PROTOCOL, REFUSED -> throw given(node, failure);
+                    case DISK_FULL, PROTOCOL, REJECTED -> throw markUnresponsive(node, failure);
                 }
             }
         }
     }
 
-    private SilentException given(NodeId node, ShardException failure) {
-        silent.putIfAbsent(node, String.valueOf(failure.getMessage()));
-        return new SilentException(node + ": " + failure.getMessage(), failure);
+    private UnresponsiveNodeException markUnresponsive(NodeId node, ShardException failure) {
+        unresponsive.putIfAbsent(node, String.valueOf(failure.getMessage()));
+        return new UnresponsiveNodeException(node + ": " + failure.getMessage(), failure);
     }
 
     private static void pause(int hintMs) {
         try {
-            Thread.sleep(Duration.ofMillis(Math.max(PAUSE_MS_MIN, hintMs)));
+            Thread.sleep(Duration.ofMillis(Math.max(BACKOFF_MS_MIN, hintMs)));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new SilentException("interrupted", e);
+            throw new UnresponsiveNodeException("interrupted", e);
         }
     }
 }

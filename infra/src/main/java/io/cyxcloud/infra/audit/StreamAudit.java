@@ -29,7 +29,7 @@ import java.util.TreeMap;
  * Audits one stream by comparing its chunk metadata with the shards on the nodes. Blocking and thread-safe. Holds a few hundred chunk rows in memory.
  */
 final class StreamAudit {
-    private static final int CHUNKS_AT_ONCE = 200;
+    private static final int CHUNKS_PER_PAGE = 200;
 
     private final Metadata metadata;
     private final NodeShards nodes;
@@ -47,15 +47,15 @@ final class StreamAudit {
         this.deep = deep;
     }
 
-    void look(StreamUse use, Findings findings) {
+    void check(StreamUse use, Findings findings) {
         int chunkCount = use.stream().chunkCount();
-        for (int first = 0; first < chunkCount && !findings.isEnded(); first += CHUNKS_AT_ONCE) {
-            look(use, first, Math.min(CHUNKS_AT_ONCE, chunkCount - first), findings);
+        for (int first = 0; first < chunkCount && !findings.shouldStop(); first += CHUNKS_PER_PAGE) {
+            check(use, first, Math.min(CHUNKS_PER_PAGE, chunkCount - first), findings);
         }
         counts.streams.increment();
     }
 
-    private void look(StreamUse use, int first, int count, Findings findings) {
+    private void check(StreamUse use, int first, int count, Findings findings) {
         StreamId stream = use.stream().stream();
         List<ChunkLocation> locations = metadata.chunks(stream, first, count);
         Map<Integer, ChunkLocation> byIndex = new HashMap<>();
@@ -67,8 +67,8 @@ final class StreamAudit {
         counts.chunks.add(count);
         byNode(locations)
                 .forEach((node, held) -> {
-                    if (nodes.answers(node)) {
-                        look(use, node, ShardRange.ofChunks(stream, first, count), held, findings);
+                    if (nodes.shouldQuery(node)) {
+                        check(use, node, ShardRange.ofChunks(stream, first, count), held, findings);
                     }
                 });
     }
@@ -102,7 +102,7 @@ final class StreamAudit {
                 .map(found -> held(location, found));
     }
 
-    private void look(
+    private void check(
             StreamUse use, NodeId node, ShardRange range, List<HeldShard> held, Findings findings) {
         try {
             PairedInventories pairs =
@@ -114,7 +114,7 @@ final class StreamAudit {
                         .map(difference -> Differences.finding(use, node, difference))
                         .ifPresentOrElse(findings::add, () -> read(use, node, pair, findings));
             }
-        } catch (NodeShards.SilentException e) {
+        } catch (NodeShards.UnresponsiveNodeException e) {
             findings.add(Finding.ofNode(node, String.valueOf(e.getMessage())));
         }
     }

@@ -35,7 +35,7 @@ public final class BrokerDisks implements AutoCloseable {
  */
     public List<BrokerDisk> read() throws InterruptedException {
         var cluster = admin.describeCluster(new DescribeClusterOptions().timeoutMs(TIMEOUT_MS));
-        List<Integer> brokers = AdminAnswers.get(cluster.nodes()).stream().map(Node::id).toList();
+        List<Integer> brokers = AdminFutures.get(cluster.nodes()).stream().map(Node::id).toList();
         var responses =
                 admin.describeLogDirs(brokers, new DescribeLogDirsOptions().timeoutMs(TIMEOUT_MS))
                         .descriptions();
@@ -43,7 +43,7 @@ public final class BrokerDisks implements AutoCloseable {
         int failedCount = 0;
         for (var response : new TreeMap<>(responses).entrySet()) {
             try {
-                AdminAnswers.get(response.getValue())
+                AdminFutures.get(response.getValue())
                         .forEach((path, directory) ->
                                 add(response.getKey(), path, directory, disks));
             } catch (LogUnavailableException e) {

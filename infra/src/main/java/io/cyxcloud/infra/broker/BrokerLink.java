@@ -29,9 +29,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class BrokerLink implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerLink.class);
-    private static final Duration ATTEMPT_MAX = Duration.ofSeconds(5);
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Duration CREATE_MAX = Duration.ofSeconds(30);
+    private static final Duration CREATE_TIMEOUT = Duration.ofSeconds(30);
 
     private final CyxConfig.Kafka config;
     private final Admin admin;
@@ -96,7 +96,7 @@ public final class BrokerLink implements AutoCloseable {
  */
     public void awaitTopics() throws InterruptedException {
         await(
-                "an import of the log has not finished at %s (if it was interrupted, %s)".formatted(config.bootstrapServers(), TopicDefinition.BEGIN_ANEW),
+                "an import of the log has not finished at %s (if it was interrupted, %s)".formatted(config.bootstrapServers(), TopicDefinition.RETRY_IMPORT_ADVICE),
                 () -> !names().contains(TopicDefinition.IMPORT_UNFINISHED));
         await(
                 "topics are missing at " + config.bootstrapServers() + " (run 'cyxcloud topics create')",
@@ -111,25 +111,25 @@ public final class BrokerLink implements AutoCloseable {
         await(
                 "the topics cannot be created at " + config.bootstrapServers(),
                 () -> tryCreate(created));
-        var _ = ServedTopics.awaitEnds(admin, created, startup);
+        var _ = PartitionLeaders.awaitEndOffsets(admin, created, startup);
         return List.copyOf(created);
     }
 
     /** Returns false when the attempt should be repeated. Adds to {@code created} beforehand. */
     private boolean tryCreate(Set<String> created) throws InterruptedException, TimeoutException {
         try {
-            RecordSizes.raise(admin);
+            RecordSizeUpgrade.raise(admin);
             Set<String> missing = missing();
             if (!missing.isEmpty()) {
                 awaitBrokers(config.replicationFactor());
             }
-            List<NewTopic> wanted =
+            List<NewTopic> newTopics =
                     Topics.ALL.stream()
                             .filter(topic -> missing.contains(topic.name()))
                             .map(topic -> TopicDefinition.of(topic, config))
                             .toList();
             created.addAll(missing); // a request that times out may still succeed
-            admin.createTopics(wanted).all().get(CREATE_MAX.toMillis(), TimeUnit.MILLISECONDS);
+            admin.createTopics(newTopics).all().get(CREATE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             return true;
         } catch (ExecutionException e) {
             if (isTransient(e)) {
@@ -161,7 +161,7 @@ public final class BrokerLink implements AutoCloseable {
             var described =
                     admin.describeTopics(ours)
                             .allTopicNames()
-                            .get(CREATE_MAX.toMillis(), TimeUnit.MILLISECONDS);
+                            .get(CREATE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             return Topics.ALL.stream()
                     .collect(
                             Collectors.toMap(
@@ -194,28 +194,28 @@ public final class BrokerLink implements AutoCloseable {
     private int brokers() throws InterruptedException, ExecutionException, TimeoutException {
         return admin.describeCluster()
                 .nodes()
-                .get(ATTEMPT_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                .get(ATTEMPT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .size();
     }
 
     private Set<String> names() throws InterruptedException, ExecutionException, TimeoutException {
-        return admin.listTopics().names().get(ATTEMPT_MAX.toMillis(), TimeUnit.MILLISECONDS);
+        return admin.listTopics().names().get(ATTEMPT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private interface Condition {
-        boolean holds() throws InterruptedException, ExecutionException, TimeoutException;
+        boolean isMet() throws InterruptedException, ExecutionException, TimeoutException;
     }
 
-    private void await(String what, Condition condition) throws InterruptedException {
+    private void await(String waitingMessage, Condition condition) throws InterruptedException {
         startup.await(() -> {
             try {
-                if (condition.holds()) {
+                if (condition.isMet()) {
                     return Optional.empty();
                 }
             } catch (ExecutionException | TimeoutException e) {
-                LOG.debug("{}", what, e);
+                LOG.debug("{}", waitingMessage, e);
             }
-            return Optional.of(what);
+            return Optional.of(waitingMessage);
         });
     }
 

@@ -4,7 +4,7 @@ import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.config.CyxConfig;
-import io.cyxcloud.infra.process.FolderTree;
+import io.cyxcloud.infra.process.DirectoryTree;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -35,7 +35,7 @@ public final class BrokerServer implements AutoCloseable {
     /**
  * How long a transaction's completion waits for an unresponsive broker before trying the new leader. The stream thread blocks meanwhile, and during a rebalance all others wait for it.
  */
-    private static final String PEER_ANSWER_MS_MAX = "5000";
+    private static final String PEER_TIMEOUT_MS = "5000";
 
     private static final String CONTROLLER_LISTENER = "CONTROLLER";
     private static final String FORMATTED = "meta.properties";
@@ -54,27 +54,27 @@ public final class BrokerServer implements AutoCloseable {
  * Starts the broker and returns once it accepts clients.
  */
     public static BrokerServer start(CyxConfig.Broker config) {
-        Path folder = config.dataDir().toAbsolutePath();
+        Path directory = config.dataDir().toAbsolutePath();
         BrokerReserve reserve;
         try {
-            DurableFiles.createDirectories(folder);
-            reserve = new BrokerReserve(folder);
+            DurableFiles.createDirectories(directory);
+            reserve = new BrokerReserve(directory);
             reserve.awaitSpace();
-            FolderTree.delete(folder.resolve(FORMAT_STAGING));
-            if (!Files.exists(folder.resolve(FORMATTED))) {
-                format(config, folder);
-            } else if (!Files.exists(folder.resolve(CLEAN_SHUTDOWN))) {
+            DirectoryTree.delete(directory.resolve(FORMAT_STAGING));
+            if (!Files.exists(directory.resolve(FORMATTED))) {
+                format(config, directory);
+            } else if (!Files.exists(directory.resolve(CLEAN_SHUTDOWN))) {
                 // A broker that was killed between a write and its sync left that batch in the page
                 // cache. Recovery would serve it, and acknowledge its retry, without a sync.
-                DurableFiles.syncTree(folder);
+                DurableFiles.syncTree(directory);
             }
         } catch (IOException e) {
-            throw new OperatorException("cannot write to the broker directory " + folder + ": " + e, e);
+            throw new OperatorException("cannot write to the broker directory " + directory + ": " + e, e);
         }
         RequestHistograms.register();
         KafkaRaftServer server =
                 new KafkaRaftServer(
-                        KafkaConfig.fromProps(properties(config, folder), false), Time.SYSTEM);
+                        KafkaConfig.fromProps(properties(config, directory), false), Time.SYSTEM);
         server.startup();
         LOG.info("broker listens on {}:{}", config.host(), config.port());
         reserve.start();
@@ -89,7 +89,7 @@ public final class BrokerServer implements AutoCloseable {
     }
 
     /** Waits until the broker has stopped. */
-    public void awaitEnd() {
+    public void awaitShutdown() {
         server.awaitShutdown();
     }
 
@@ -107,11 +107,11 @@ public final class BrokerServer implements AutoCloseable {
      * Formats the directory atomically. Kafka's formatter syncs {@code meta.properties} but not the
      * bootstrap metadata, so it writes to a staging directory, and that file is moved last.
      */
-    static void format(CyxConfig.Broker config, Path folder) throws IOException {
+    static void format(CyxConfig.Broker config, Path directory) throws IOException {
         if (config.voters().size() > 1 && config.clusterId().isEmpty()) {
             throw new OperatorException("broker.clusterId must be set to the same value on all brokers");
         }
-        Path staging = folder.resolve(FORMAT_STAGING);
+        Path staging = directory.resolve(FORMAT_STAGING);
         Formatter formatter =
                 new Formatter()
                         .setClusterId(
@@ -132,15 +132,15 @@ public final class BrokerServer implements AutoCloseable {
         }
         try (Stream<Path> files = Files.list(staging)) {
             for (Path file : files.filter(one -> !one.endsWith(FORMATTED)).toList()) {
-                DurableFiles.move(file, folder.resolve(file.getFileName()));
+                DurableFiles.move(file, directory.resolve(file.getFileName()));
             }
         }
-        DurableFiles.move(staging.resolve(FORMATTED), folder.resolve(FORMATTED));
+        DurableFiles.move(staging.resolve(FORMATTED), directory.resolve(FORMATTED));
         Files.delete(staging);
-        LOG.info("formatted {} as cluster {}", folder, formatter.clusterId());
+        LOG.info("formatted {} as cluster {}", directory, formatter.clusterId());
     }
 
-    private static Properties properties(CyxConfig.Broker config, Path folder) {
+    private static Properties properties(CyxConfig.Broker config, Path directory) {
         String controller = config.host() + ":" + config.controllerPort();
         int brokers = Math.max(1, config.voters().size());
         String replicas = String.valueOf(Math.min(brokers, REPLICAS_MAX));
@@ -168,7 +168,7 @@ public final class BrokerServer implements AutoCloseable {
                                 "listener.security.protocol.map",
                                 "CLIENT:PLAINTEXT," + CONTROLLER_LISTENER + ":PLAINTEXT"),
                         Map.entry("inter.broker.listener.name", "CLIENT"),
-                        Map.entry("log.dirs", folder.toString()),
+                        Map.entry("log.dirs", directory.toString()),
                         Map.entry(
                                 "log.segment.bytes", String.valueOf(config.segmentSize().bytes())),
                         Map.entry("log.index.size.max.bytes", "1048576"),
@@ -220,8 +220,8 @@ public final class BrokerServer implements AutoCloseable {
                         // a single broker has no peer to hand leadership to
                         Map.entry("controlled.shutdown.enable", String.valueOf(brokers > 1))));
         if (brokers > 1) {
-            properties.setProperty("request.timeout.ms", PEER_ANSWER_MS_MAX);
-            properties.setProperty("controller.socket.timeout.ms", PEER_ANSWER_MS_MAX);
+            properties.setProperty("request.timeout.ms", PEER_TIMEOUT_MS);
+            properties.setProperty("controller.socket.timeout.ms", PEER_TIMEOUT_MS);
         }
         if (!config.rack().isEmpty()) {
             properties.setProperty("broker.rack", config.rack());

@@ -21,7 +21,7 @@ final class RequestHistograms {
                     "EndTxn",
                     "WriteTxnMarkers",
                     "Heartbeat");
-    private static final List<String> FIGURES =
+    private static final List<String> METRICS =
             List.of(
                     "RequestQueueTimeMs",
                     "LocalTimeMs",
@@ -42,8 +42,8 @@ final class RequestHistograms {
     static void register() {
         KafkaMetricsGroup group = new KafkaMetricsGroup("kafka.network", "RequestMetrics");
         for (String request : REQUESTS) {
-            for (String figure : FIGURES) {
-                var _ = group.newHistogram(figure, /* biased= */ false, Map.of("request", request));
+            for (String metric : METRICS) {
+                var _ = group.newHistogram(metric, /* biased= */ false, Map.of("request", request));
             }
         }
     }

@@ -67,7 +67,7 @@ public final class RetentionBackstop implements AutoCloseable {
      * @param nowMs Unix ms; nothing is deleted unless the last heartbeat's timestamp agrees with it
      */
     public static void run(KafkaAccess kafka, long nowMs) throws InterruptedException {
-        long sinceMs = nowMs - TopicDefinition.KEPT_DAYS.toMillis();
+        long sinceMs = nowMs - TopicDefinition.SHORT_RETENTION.toMillis();
         try (Admin admin = Admin.create(kafka.with(Map.of()));
                 RecordLookup lookup = new RecordLookup(kafka)) {
             if (!clocksAgree(lookup, nowMs)) {
@@ -93,14 +93,14 @@ public final class RetentionBackstop implements AutoCloseable {
                     expired.put(partition, RecordsToDelete.beforeOffset(kept));
                 }
             }
-            AdminAnswers.get(admin.deleteRecords(expired).all());
+            AdminFutures.get(admin.deleteRecords(expired).all());
         }
     }
 
     /** Returns whether the first record is from the future, or Kafka should have deleted it. */
     private static boolean isOverdue(
             RecordLookup lookup, TopicPartition partition, long begin, long nowMs) {
-        long oldestMs = nowMs - TopicDefinition.KEPT_DAYS.plus(SEGMENT_AGE_MAX).toMillis();
+        long oldestMs = nowMs - TopicDefinition.SHORT_RETENTION.plus(SEGMENT_AGE_MAX).toMillis();
         return lookup.first(partition, begin, lookup.end(partition))
                 .filter(first ->
                         first.timestamp() < oldestMs
@@ -110,7 +110,7 @@ public final class RetentionBackstop implements AutoCloseable {
 
     private static ListOffsetsResultInfo offset(
             Admin admin, TopicPartition partition, OffsetSpec spec) throws InterruptedException {
-        return AdminAnswers.get(
+        return AdminFutures.get(
                 admin.listOffsets(Map.of(partition, spec)).partitionResult(partition));
     }
 
@@ -128,18 +128,18 @@ public final class RetentionBackstop implements AutoCloseable {
     private static List<TopicPartition> partitions(Admin admin) throws InterruptedException {
         List<ConfigResource> topics =
                 Topics.ALL.stream()
-                        .filter(topic -> topic.kept() == Topic.Kept.DAYS)
+                        .filter(topic -> topic.retention() == Topic.TopicRetention.DAYS)
                         .map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic.name()))
                         .toList();
-        String retentionMs = String.valueOf(TopicDefinition.KEPT_DAYS.toMillis());
+        String retentionMs = String.valueOf(TopicDefinition.SHORT_RETENTION.toMillis());
         List<String> names =
-                AdminAnswers.get(admin.describeConfigs(topics).all()).entrySet().stream()
+                AdminFutures.get(admin.describeConfigs(topics).all()).entrySet().stream()
                         .filter(topic ->
                                 retentionMs.equals(topic.getValue().get("retention.ms").value()))
                         .map(topic -> topic.getKey().name())
                         .toList();
         List<TopicPartition> partitions = new ArrayList<>();
-        AdminAnswers.get(admin.describeTopics(names).allTopicNames())
+        AdminFutures.get(admin.describeTopics(names).allTopicNames())
                 .forEach((name, topic) ->
                         topic.partitions()
                                 .forEach(p ->

@@ -19,12 +19,12 @@ public final class TopicDefinition {
     /**
  * The topic setting that selects broker or producer timestamps.
  */
-    public static final String STAMPED_BY = "message.timestamp.type";
+    public static final String TIMESTAMP_TYPE = "message.timestamp.type";
 
     /**
- * The {@link #STAMPED_BY} value with which records keep their producer's timestamps.
+ * The {@link #TIMESTAMP_TYPE} value with which records keep their producer's timestamps.
  */
-    public static final String BY_WRITER = "CreateTime";
+    public static final String CREATE_TIME = "CreateTime";
 
     /**
  * A marker topic that exists during an import and after an interrupted one. It keeps all roles from starting.
@@ -34,10 +34,10 @@ public final class TopicDefinition {
     /**
  * The advice for an operator whose brokers hold a partially imported log.
  */
-    public static final String BEGIN_ANEW =
+    public static final String RETRY_IMPORT_ADVICE =
             "stop the brokers, delete their data directories, start them, and import again";
 
-    static final Duration KEPT_DAYS = Duration.ofDays(3);
+    static final Duration SHORT_RETENTION = Duration.ofDays(3);
 
     private TopicDefinition() {}
 
@@ -46,46 +46,46 @@ public final class TopicDefinition {
  */
     static NewTopic of(Topic<?> topic, CyxConfig.Kafka config) {
         int partitions =
-                switch (topic.spread()) {
+                switch (topic.partitioning()) {
                     case ONE -> 1;
                     case OBJECTS -> config.objectPartitions();
                     case CHUNKS, NODES -> config.chunkPartitions();
                 };
-        return of(topic, partitions, stampedBy(topic), config);
+        return of(topic, partitions, timestampType(topic), config);
     }
 
     /**
- * Returns a topic's {@link #STAMPED_BY} value in normal operation.
+ * Returns a topic's {@link #TIMESTAMP_TYPE} value in normal operation.
  */
-    public static String stampedBy(Topic<?> topic) {
-        return Topics.isStampedByBroker(topic) ? "LogAppendTime" : BY_WRITER;
+    public static String timestampType(Topic<?> topic) {
+        return Topics.isStampedByBroker(topic) ? "LogAppendTime" : CREATE_TIME;
     }
 
     /**
  * Returns the definition of a topic that preserves imported timestamps.
  */
     public static NewTopic forImport(Topic<?> topic, int partitions, CyxConfig.Kafka config) {
-        return of(topic, partitions, BY_WRITER, config);
+        return of(topic, partitions, CREATE_TIME, config);
     }
 
     private static NewTopic of(
-            Topic<?> topic, int partitions, String stampedBy, CyxConfig.Kafka config) {
+            Topic<?> topic, int partitions, String timestampType, CyxConfig.Kafka config) {
         return new NewTopic(topic.name(), partitions, (short) config.replicationFactor())
-                .configs(settings(topic, stampedBy, config.replicationFactor()));
+                .configs(settings(topic, timestampType, config.replicationFactor()));
     }
 
     /**
  * Returns a topic's Kafka settings in normal operation.
  */
     public static Map<String, String> settings(Topic<?> topic, int replicas) {
-        return settings(topic, stampedBy(topic), replicas);
+        return settings(topic, timestampType(topic), replicas);
     }
 
-    private static Map<String, String> settings(Topic<?> topic, String stampedBy, int replicas) {
+    private static Map<String, String> settings(Topic<?> topic, String timestampType, int replicas) {
         String retentionMs =
-                switch (topic.kept()) {
+                switch (topic.retention()) {
                     case FOREVER -> "-1";
-                    case DAYS -> String.valueOf(KEPT_DAYS.toMillis());
+                    case DAYS -> String.valueOf(SHORT_RETENTION.toMillis());
                 };
         return Map.of(
                 "retention.ms",
@@ -94,8 +94,8 @@ public final class TopicDefinition {
                 "-1",
                 "cleanup.policy",
                 "delete",
-                STAMPED_BY,
-                stampedBy,
+                TIMESTAMP_TYPE,
+                timestampType,
                 // derived records carry their source's broker timestamp, even if that broker's clock was ahead
                 "message.timestamp.after.max.ms",
                 String.valueOf(Long.MAX_VALUE),

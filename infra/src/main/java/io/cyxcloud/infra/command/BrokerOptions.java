@@ -5,7 +5,7 @@ import io.cyxcloud.infra.broker.BrokerLink;
 import io.cyxcloud.infra.config.ConfigLoader;
 import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.dev.DevDatabase;
-import io.cyxcloud.infra.dev.DevFolder;
+import io.cyxcloud.infra.dev.DevDirectory;
 import io.cyxcloud.infra.dev.DevPorts;
 import io.cyxcloud.infra.roles.SchemaSection;
 import java.nio.file.Path;
@@ -36,15 +36,15 @@ final class BrokerOptions {
  * Waits a few seconds for a broker that has the topics, and returns the Kafka configuration.
  * @param command the command name, reported as the source of the short wait limit
  */
-    CyxConfig.Kafka awaited(String command) throws InterruptedException {
-        return awaitedCluster(command).kafka();
+    CyxConfig.Kafka awaitKafka(String command) throws InterruptedException {
+        return awaitCluster(command).kafka();
     }
 
     /**
  * Waits in the same way, and returns the full configuration, including metadata addresses and TLS files.
  */
-    CyxConfig awaitedCluster(String command) throws InterruptedException {
-        CyxConfig loaded = awaitedBroker(command);
+    CyxConfig awaitCluster(String command) throws InterruptedException {
+        CyxConfig loaded = awaitBroker(command);
         try (BrokerLink broker = new BrokerLink(loaded.kafka())) {
             broker.awaitTopics();
         }
@@ -54,9 +54,9 @@ final class BrokerOptions {
     /**
  * Waits a few seconds for a broker, without requiring any topics.
  */
-    CyxConfig awaitedBroker(String command) throws InterruptedException {
+    CyxConfig awaitBroker(String command) throws InterruptedException {
         CyxConfig loaded = load(command);
-        SchemaSection.learn(loaded);
+        SchemaSection.installSources(loaded);
         try (BrokerLink broker = new BrokerLink(loaded.kafka())) {
             broker.awaitBroker();
         }
@@ -74,14 +74,14 @@ final class BrokerOptions {
  * Loads the configuration without contacting the cluster.
  */
     CyxConfig load(String command) {
-        return loader(command, DevFolder.operator(data)).load();
+        return loader(command, DevDirectory.operator(data)).load();
     }
 
     /**
  * Returns a configuration loader that uses the gateway's certificate.
  */
-    ConfigLoader ofGateway(String command) {
-        return loader(command, DevFolder.gateway(data));
+    ConfigLoader gatewayLoader(String command) {
+        return loader(command, DevDirectory.gateway(data));
     }
 
     private ConfigLoader loader(String command, TlsFiles certificate) {
@@ -94,12 +94,12 @@ final class BrokerOptions {
     }
 
     private void preset(ConfigLoader loader, DevPorts ports, TlsFiles certificate) {
-        loader.preset("kafka.bootstrapServers", ports.bootstrapServers())
-                .preset("ingest.keyFile", DevFolder.keyFile(data).toString())
-                .preset("placement.query", ports.queryServers())
-                .preset("projection.jdbcUrl", DevDatabase.jdbcUrl(ports.database()))
-                .preset("tls.certificate", certificate.certificate().toString())
-                .preset("tls.key", certificate.key().toString())
-                .preset("tls.authority", certificate.authority().toString());
+        loader.setIfAbsent("kafka.bootstrapServers", ports.bootstrapServers())
+                .setIfAbsent("ingest.keyFile", DevDirectory.keyFile(data).toString())
+                .setIfAbsent("placement.query", ports.queryServers())
+                .setIfAbsent("projection.jdbcUrl", DevDatabase.jdbcUrl(ports.database()))
+                .setIfAbsent("tls.certificate", certificate.certificate().toString())
+                .setIfAbsent("tls.key", certificate.key().toString())
+                .setIfAbsent("tls.authority", certificate.authority().toString());
     }
 }

@@ -11,7 +11,7 @@ import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.roles.ProcessContext;
-import io.cyxcloud.placement.client.BucketRewind;
+import io.cyxcloud.placement.client.PointInTimeRestore;
 import io.cyxcloud.placement.client.Metadata;
 import io.cyxcloud.placement.client.MetadataUnavailableException;
 import io.cyxcloud.placement.client.NoSuchBucketException;
@@ -61,11 +61,11 @@ public final class BucketsCommand {
                     boolean dryRun,
             @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws InterruptedException {
-        long timeMs = Moment.parseMs(to);
+        long timeMs = TimestampArgument.parseMs(to);
         if (timeMs > System.currentTimeMillis()) {
             throw new OperatorException(to + " is in the future");
         }
-        CyxConfig config = broker.awaitedCluster("bucket");
+        CyxConfig config = broker.awaitCluster("bucket");
         RewindReport report =
                 new RewindReport(
                         spec.commandLine().getOut(),
@@ -79,9 +79,9 @@ public final class BucketsCommand {
                 throw new OperatorException(
                         "cannot restore to %s: the bucket %s was created later than that".formatted(to, name));
             }
-            new BucketRewind(metadata, bucket, prefix, timeMs, UUID::randomUUID)
+            new PointInTimeRestore(metadata, bucket, prefix, timeMs, UUID::randomUUID)
                     .run(dryRun, report);
-            report.end();
+            report.printSummary();
         } catch (OutOfHistoryException e) {
             throw new OperatorException("cannot restore to " + to + ": " + e.getMessage(), e);
         } catch (NoSuchBucketException e) {
@@ -93,7 +93,7 @@ public final class BucketsCommand {
                     "metadata is unavailable: " + e.getMessage() + "; completed changes are kept, run the command again to finish",
                     e);
         }
-        return report.isWhole() ? 0 : 1;
+        return report.isComplete() ? 0 : 1;
     }
 
     @Command(
@@ -105,12 +105,12 @@ public final class BucketsCommand {
             @Parameters(paramLabel = "BUCKET", description = "Bucket name.") String name,
             @Mixin QuotaOptions options)
             throws InterruptedException {
-        CyxConfig config = broker.awaitedCluster("bucket");
+        CyxConfig config = broker.awaitCluster("bucket");
         try (ProcessContext context = ProcessContext.connect(config, false, _ -> {})) {
             Metadata metadata = context.metadata(config);
             BucketRow bucket = bucket(metadata, name);
             Quota before = QuotaDocument.read(metadata, name);
-            Quota quota = options.of(before);
+            Quota quota = options.applyTo(before);
             if (!quota.equals(before)) {
                 set(metadata, bucket, quota);
             }

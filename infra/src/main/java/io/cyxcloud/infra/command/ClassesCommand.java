@@ -7,7 +7,7 @@ import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.roles.RegionSection;
 import io.cyxcloud.infra.status.EventJson;
 import io.cyxcloud.placement.client.ClusterView;
-import io.cyxcloud.placement.core.placement.Survival;
+import io.cyxcloud.placement.core.placement.FaultTolerance;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -28,21 +28,21 @@ public final class ClassesCommand implements Callable<Integer> {
     /**
  * A storage class and its fault tolerance.
  */
-    record ClassRow(String name, String scheme, Survival survives) {
+    record ClassRow(String name, String scheme, FaultTolerance survives) {
         static List<ClassRow> of(ClusterMap map, List<StorageClass> classes) {
             return classes.stream()
                     .map(rules ->
                             new ClassRow(
                                     rules.label(),
                                     rules.scheme().family().label(),
-                                    Survival.of(map, rules)))
+                                    FaultTolerance.of(map, rules)))
                     .toList();
         }
     }
 
     @Override
     public Integer call() throws InterruptedException {
-        CyxConfig config = broker.awaitedCluster("classes");
+        CyxConfig config = broker.awaitCluster("classes");
         List<StorageClass> classes = RegionSection.classes(config.cluster());
         try (ClusterView view = new ClusterView(BrokerLink.access(config.kafka()))) {
             System.out.print(
@@ -64,11 +64,11 @@ public final class ClassesCommand implements Callable<Integer> {
                         "scheme       any nodes  any racks  any datacenters  most in a"
                                 + " datacenter\n");
         for (StorageClass rules : classes) {
-            Survival survival = Survival.of(map, rules);
+            FaultTolerance survival = FaultTolerance.of(map, rules);
             String scheme = rules.scheme().family().label();
             out.append(padded(rules.label(), width))
                     .append(
-                            survival.refusal().isEmpty()
+                            survival.rejectionReason().isEmpty()
                                     ? String.format(
                                             Locale.ROOT,
                                             "%-12s %-10d %-10d %-16d %d of %d%n",
@@ -82,7 +82,7 @@ public final class ClassesCommand implements Callable<Integer> {
                                             Locale.ROOT,
                                             "%-12s refused: %s%n",
                                             scheme,
-                                            survival.refusal()));
+                                            survival.rejectionReason()));
         }
         return out.toString();
     }

@@ -5,7 +5,7 @@ import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.events.object.ObjectCommand.ConfirmTime;
-import io.cyxcloud.events.object.ObjectCommand.NoteTime;
+import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.CommandId;
@@ -39,8 +39,8 @@ public final class ClockCommand {
                         + " that time had passed. This cannot be undone."
             })
     int confirm(@Mixin BrokerOptions broker) throws InterruptedException {
-        KafkaAccess kafka = BrokerLink.access(broker.awaited("clock"));
-        try (EventLog log = new EventLog(kafka, "cyxcloud-clock", EventLog.Limits.PROMPT)) {
+        KafkaAccess kafka = BrokerLink.access(broker.awaitKafka("clock"));
+        try (EventLog log = new EventLog(kafka, "cyxcloud-clock", EventLog.Limits.LOW_LATENCY)) {
             int partitions = log.partitionCount(Topics.OBJECT_COMMANDS);
             // Each partition's leader has its own clock. Check all before confirming any.
             for (int partition = 0; partition < partitions; partition++) {
@@ -71,7 +71,7 @@ public final class ClockCommand {
     private static void requireAgreement(EventLog log, int partition)
             throws InterruptedException, ExecutionException {
         LogPosition at =
-                log.append(Topics.OBJECT_COMMANDS, partition, KEY, new NoteTime(newId())).get();
+                log.append(Topics.OBJECT_COMMANDS, partition, KEY, new IdleTick(newId())).get();
         long stampMs = log.times().find(Topics.OBJECT_COMMANDS, at).orElseThrow();
         long nowMs = System.currentTimeMillis();
         if (!PartitionClock.agree(nowMs, stampMs)) {

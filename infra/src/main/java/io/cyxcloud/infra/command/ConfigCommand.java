@@ -33,7 +33,7 @@ public final class ConfigCommand {
                     key.expected(),
                     key.environmentVariable(),
                     key.path().substring(dot + 1),
-                    key.preset().isEmpty() && key.expected().equals("text") ? "''" : key.preset());
+                    key.defaultValue().isEmpty() && key.expected().equals("text") ? "''" : key.defaultValue());
         }
         return 0;
     }

@@ -1,14 +1,14 @@
 package io.cyxcloud.infra.command;
 
 import io.cyxcloud.infra.OperatorException;
-import io.cyxcloud.infra.transfer.Place;
-import io.cyxcloud.infra.transfer.Place.Local;
-import io.cyxcloud.infra.transfer.Place.Remote;
-import io.cyxcloud.infra.transfer.Progress;
-import io.cyxcloud.infra.transfer.Progress.Outcome;
+import io.cyxcloud.infra.transfer.TransferLocation;
+import io.cyxcloud.infra.transfer.TransferLocation.Local;
+import io.cyxcloud.infra.transfer.TransferLocation.Remote;
+import io.cyxcloud.infra.transfer.TransferProgress;
+import io.cyxcloud.infra.transfer.TransferProgress.Outcome;
 import io.cyxcloud.infra.transfer.S3Endpoint;
 import io.cyxcloud.infra.transfer.Transfers;
-import io.cyxcloud.infra.transfer.core.Item;
+import io.cyxcloud.infra.transfer.core.TransferItem;
 import io.cyxcloud.infra.transfer.core.MirrorPlan;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,43 +58,43 @@ public final class CopyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Place source = Place.parse(from);
-        Place target = Place.parse(to);
+        TransferLocation source = TransferLocation.parse(from);
+        TransferLocation target = TransferLocation.parse(to);
         if (source instanceof Local && target instanceof Local) {
             throw new OperatorException("the source or the destination must be s3://BUCKET/KEY");
         }
         try (S3Endpoint endpoint = options.open();
                 Transfers transfers = new Transfers(endpoint)) {
-            return recursive ? tree(transfers, source, target) : one(transfers, source, target);
+            return recursive ? copyTree(transfers, source, target) : copySingle(transfers, source, target);
         }
     }
 
-    private int tree(Transfers transfers, Place source, Place target) throws IOException {
-        MirrorPlan all = transfers.all(source);
-        if (all.copies().isEmpty()) {
+    private int copyTree(Transfers transfers, TransferLocation source, TransferLocation target) throws IOException {
+        MirrorPlan plan = transfers.planFullCopy(source);
+        if (plan.copies().isEmpty()) {
             throw new OperatorException("no files or objects found under " + source);
         }
-        Outcome outcome = Terminal.copy(spec, transfers, source, target, all);
-        Terminal.tell(spec, json, outcome);
+        Outcome outcome = Terminal.copy(spec, transfers, source, target, plan);
+        Terminal.printResult(spec, json, outcome);
         return outcome.failed() == 0 ? 0 : 1;
     }
 
-    private int one(Transfers transfers, Place source, Place target) throws IOException {
-        Item item = transfers.find(source);
+    private int copySingle(Transfers transfers, TransferLocation source, TransferLocation target) throws IOException {
+        TransferItem item = transfers.find(source);
         Outcome outcome;
-        try (Progress progress = Terminal.progress(spec, 1, item.sizeBytes())) {
+        try (TransferProgress progress = Terminal.progress(spec, 1, item.sizeBytes())) {
             transfers.copy(
                     source,
-                    isFolder(target) ? target.below(source.fileName()) : target,
+                    isDirectory(target) ? target.resolve(source.fileName()) : target,
                     item,
                     progress);
             outcome = progress.outcome();
         }
-        Terminal.tell(spec, json, outcome);
+        Terminal.printResult(spec, json, outcome);
         return 0;
     }
 
-    private boolean isFolder(Place target) {
+    private boolean isDirectory(TransferLocation target) {
         return switch (target) {
             case Remote remote -> remote.key().isEmpty() || remote.key().endsWith("/");
             case Local(var path) -> to.endsWith("/") || Files.isDirectory(path);

@@ -4,7 +4,7 @@ import io.cyxcloud.infra.config.ConfigLoader;
 import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.dev.DevCluster;
 import io.cyxcloud.infra.process.LogSetup;
-import io.cyxcloud.infra.process.Stop;
+import io.cyxcloud.infra.process.ShutdownSignal;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -70,27 +70,27 @@ public final class DevCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        long beganNs = System.nanoTime();
+        long startNs = System.nanoTime();
         ConfigLoader loader = settings();
         CyxConfig loaded = loader.load();
         CyxConfig.Dev dev = loaded.dev();
         LogSetup.toFile(dev.dataDir().resolve("logs").resolve("dev.log"));
-        Stop stop = Stop.install(false);
-        try (DevCluster cluster = DevCluster.prepare(loader, DevCommand::say)) {
-            introduce(cluster, dev, loaded.gateway().tlsCertificate().isEmpty() ? "http" : "https");
+        ShutdownSignal stop = ShutdownSignal.install(false);
+        try (DevCluster cluster = DevCluster.prepare(loader, DevCommand::print)) {
+            printBanner(cluster, dev, loaded.gateway().tlsCertificate().isEmpty() ? "http" : "https");
             try {
                 cluster.start();
             } catch (Exception e) {
-                stop.started();
-                if (!stop.isAsked()) {
+                stop.startupFinished();
+                if (!stop.isRequested()) {
                     throw e;
                 }
             }
-            if (!stop.isAsked()) {
-                say("Ready in %.1f s. Ctrl-C stops it.".formatted(seconds(beganNs)));
+            if (!stop.isRequested()) {
+                print("Ready in %.1f s. Ctrl-C stops it.".formatted(seconds(startNs)));
             }
             stop.await();
-            say("Stopping...");
+            print("Stopping...");
         }
         return 0;
     }
@@ -127,39 +127,39 @@ public final class DevCommand implements Callable<Integer> {
         return loader;
     }
 
-    private static void introduce(DevCluster cluster, CyxConfig.Dev dev, String scheme) {
+    private static void printBanner(DevCluster cluster, CyxConfig.Dev dev, String scheme) {
         String endpoint = scheme + "://127.0.0.1:" + cluster.ports().gateway();
-        say(
+        print(
                 "CyxCloud: %d storage nodes in 4 datacenters, data in %s"
                         .formatted(dev.nodes(), dev.dataDir()));
         for (int port : cluster.ports().gateways()) {
-            say("  endpoint    " + scheme + "://127.0.0.1:" + port);
+            print("  endpoint    " + scheme + "://127.0.0.1:" + port);
         }
         if (dev.console()) {
-            say("  console     http://127.0.0.1:" + cluster.ports().console());
+            print("  console     http://127.0.0.1:" + cluster.ports().console());
         }
         if (dev.projection()) {
-            say("  tables      " + cluster.tables());
+            print("  tables      " + cluster.tables());
         }
         if (!cluster.isFresh()) {
-            say("  credentials in " + cluster.credentialsFile());
+            print("  credentials in " + cluster.credentialsFile());
             return;
         }
-        String folder = dev.dataDir().equals(Path.of("data")) ? "" : " --data " + dev.dataDir();
-        say("  access key  " + cluster.credentials().accessKey());
-        say("  secret key  " + cluster.credentials().secret());
-        say("  (kept in " + cluster.credentialsFile() + ")");
-        say("Try, in another terminal:");
-        say(
+        String dataOption = dev.dataDir().equals(Path.of("data")) ? "" : " --data " + dev.dataDir();
+        print("  access key  " + cluster.credentials().accessKey());
+        print("  secret key  " + cluster.credentials().secret());
+        print("  (kept in " + cluster.credentialsFile() + ")");
+        print("Try, in another terminal:");
+        print(
                 "  AWS_SHARED_CREDENTIALS_FILE=%s AWS_REGION=us-east-1 aws --endpoint-url %s s3 mb s3://first"
                         .formatted(cluster.credentialsFile(), endpoint));
-        say("  ./cyxcloud events --follow" + folder);
-        say(
+        print("  ./cyxcloud events --follow" + dataOption);
+        print(
                 "  AWS_SHARED_CREDENTIALS_FILE=%s ./cyxcloud bench s3 --endpoint %s --size 4MiB --concurrency 8 --seconds 10"
                         .formatted(cluster.credentialsFile(), endpoint));
     }
 
-    private static void say(String line) {
+    private static void print(String line) {
         System.out.println(line);
         System.out.flush();
     }

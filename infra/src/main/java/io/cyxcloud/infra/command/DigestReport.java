@@ -29,16 +29,16 @@ final class DigestReport {
         StringBuilder out =
                 new StringBuilder("store    partitions        rows           bytes  digest\n");
         for (MetadataTable table : MetadataTable.values()) {
-            List<PartitionDigest> of = of(digests, table);
+            List<PartitionDigest> tableDigests = tableDigests(digests, table);
             out.append(
                     String.format(
                             Locale.ROOT,
                             "%-8s %10d %11d %15d  %s%n",
                             name(table),
-                            of.size(),
-                            of.stream().mapToLong(PartitionDigest::rowCount).sum(),
-                            of.stream().mapToLong(PartitionDigest::rowBytes).sum(),
-                            sum(of).toHex()));
+                            tableDigests.size(),
+                            tableDigests.stream().mapToLong(PartitionDigest::rowCount).sum(),
+                            tableDigests.stream().mapToLong(PartitionDigest::rowBytes).sum(),
+                            sum(tableDigests).toHex()));
         }
         return out.toString();
     }
@@ -54,9 +54,9 @@ final class DigestReport {
     static List<PartitionDigest> parse(String text) {
         List<PartitionDigest> digests = new ArrayList<>();
         try {
-            for (JsonNode one : JSON.readTree(text)) {
+            for (JsonNode digest : JSON.readTree(text)) {
                 List<AppliedPosition> positions = new ArrayList<>();
-                for (JsonNode at : one.required("positions")) {
+                for (JsonNode at : digest.required("positions")) {
                     positions.add(
                             new AppliedPosition(
                                     at.required("topic").asText(),
@@ -65,12 +65,12 @@ final class DigestReport {
                 }
                 digests.add(
                         new PartitionDigest(
-                                MetadataTable.valueOf(one.required("table").asText()),
-                                one.required("partition").asInt(),
+                                MetadataTable.valueOf(digest.required("table").asText()),
+                                digest.required("partition").asInt(),
                                 positions,
-                                one.required("rowCount").asLong(),
-                                one.required("rowBytes").asLong(),
-                                Bytes.ofHex(one.required("digest").asText())));
+                                digest.required("rowCount").asLong(),
+                                digest.required("rowBytes").asLong(),
+                                Bytes.ofHex(digest.required("digest").asText())));
             }
         } catch (JsonProcessingException | IllegalArgumentException e) {
             throw new OperatorException(
@@ -84,15 +84,15 @@ final class DigestReport {
  */
     static List<String> differences(List<PartitionDigest> live, List<PartitionDigest> replayed) {
         List<String> lines = new ArrayList<>();
-        for (PartitionDigest one : live) {
-            String name = name(one.table()) + "-" + one.partition();
+        for (PartitionDigest digest : live) {
+            String name = name(digest.table()) + "-" + digest.partition();
             replayed.stream()
-                    .filter(r -> r.table() == one.table() && r.partition() == one.partition())
+                    .filter(r -> r.table() == digest.table() && r.partition() == digest.partition())
                     .findFirst()
                     .ifPresentOrElse(
                             other -> {
-                                if (!one.equals(other)) {
-                                    lines.add(name + " differs: " + one + ", replayed " + other);
+                                if (!digest.equals(other)) {
+                                    lines.add(name + " differs: " + digest + ", replayed " + other);
                                 }
                             },
                             () -> lines.add(name + " was not replayed"));
@@ -100,7 +100,7 @@ final class DigestReport {
         return lines;
     }
 
-    private static List<PartitionDigest> of(List<PartitionDigest> digests, MetadataTable table) {
+    private static List<PartitionDigest> tableDigests(List<PartitionDigest> digests, MetadataTable table) {
         return digests.stream().filter(digest -> digest.table() == table).toList();
     }
 

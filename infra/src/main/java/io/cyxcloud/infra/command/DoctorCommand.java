@@ -45,34 +45,34 @@ public final class DoctorCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         CyxConfig config = broker.load("doctor"); // An invalid configuration fails here, with its location in the message.
         Optional<DevPorts> dev = DevPorts.read(broker.data());
-        List<Diagnosis> found =
+        List<Diagnosis> diagnoses =
                 new ArrayList<>(
                         MachineChecks.run(
                                 dev.isPresent()
                                         ? List.of(broker.data())
-                                        : MachineChecks.folders(config)));
-        found.addAll(CertificateChecks.run(config, Instant.now()));
+                                        : MachineChecks.directories(config)));
+        diagnoses.addAll(CertificateChecks.run(config, Instant.now()));
         List<Diagnosis> brokers = new BrokerChecks(config.kafka()).run();
-        found.addAll(brokers);
+        diagnoses.addAll(brokers);
         dev.ifPresent(ports ->
-                found.addAll(PortChecks.run(ports, brokers.getFirst().grade() == Grade.OK)));
+                diagnoses.addAll(PortChecks.run(ports, brokers.getFirst().grade() == Grade.OK)));
         PrintWriter out = spec.commandLine().getOut();
         if (json) {
-            out.print(EventJson.lines(found));
+            out.print(EventJson.lines(diagnoses));
         } else {
-            found.forEach(one -> out.println(text(one)));
+            diagnoses.forEach(diagnosis -> out.println(text(diagnosis)));
         }
         out.flush();
-        return found.stream().allMatch(one -> one.grade() == Grade.OK) ? 0 : 1;
+        return diagnoses.stream().allMatch(diagnosis -> diagnosis.grade() == Grade.OK) ? 0 : 1;
     }
 
-    private static String text(Diagnosis one) {
+    private static String text(Diagnosis diagnosis) {
         return String.format(
                 Locale.ROOT,
                 "%-8s %-13s %s%s",
-                one.grade() == Grade.OK ? "ok" : one.grade(),
-                one.subject(),
-                one.finding(),
-                one.advice().isEmpty() ? "" : "\n" + " ".repeat(23) + "-> " + one.advice());
+                diagnosis.grade() == Grade.OK ? "ok" : diagnosis.grade(),
+                diagnosis.subject(),
+                diagnosis.finding(),
+                diagnosis.advice().isEmpty() ? "" : "\n" + " ".repeat(23) + "-> " + diagnosis.advice());
     }
 }

@@ -4,7 +4,7 @@ import io.cyxcloud.infra.archive.Archive;
 import io.cyxcloud.infra.config.ConfigLoader;
 import io.cyxcloud.infra.drill.DisasterDrill;
 import io.cyxcloud.infra.drill.DrillReport;
-import io.cyxcloud.infra.process.FolderTree;
+import io.cyxcloud.infra.process.DirectoryTree;
 import io.cyxcloud.infra.process.LogSetup;
 import io.cyxcloud.infra.status.EventJson;
 import java.io.PrintWriter;
@@ -61,22 +61,22 @@ public final class DrCommand {
                             paramLabel = "DIR",
                             description =
                                     "New directory for the cluster, kept after the drill. Default: a temporary directory.")
-                    @Nullable Path kept,
+                    @Nullable Path keptDirectory,
             @Option(
                             names = "--export",
                             paramLabel = "LOCATION",
                             description =
                                     "Destination of the log export, as in 'log export'. Default: a directory next to the cluster.")
-                    @Nullable String place,
+                    @Nullable String exportLocation,
             @Option(names = "--json", description = "Print the result as JSON.") boolean json,
             @Mixin ConfigOptions config)
             throws Exception {
-        Path scratch = kept == null ? Files.createTempDirectory("cyxcloud-drill") : kept;
+        Path scratch = keptDirectory == null ? Files.createTempDirectory("cyxcloud-drill") : keptDirectory;
         LogSetup.toFile(scratch.resolve("drill.log"));
         try {
             Archive archive =
                     LogCommand.archive(
-                            place == null ? scratch.resolve("export").toString() : place);
+                            exportLocation == null ? scratch.resolve("export").toString() : exportLocation);
             DrillReport report =
                     new DisasterDrill(
                                     settings(config),
@@ -88,10 +88,10 @@ public final class DrCommand {
             PrintWriter out = spec.commandLine().getOut();
             out.println(json ? EventJson.render(report).toString() : text(report));
             out.flush();
-            return report.isWhole() ? 0 : 1;
+            return report.isFullyRecovered() ? 0 : 1;
         } finally {
-            if (kept == null) {
-                FolderTree.delete(scratch);
+            if (keptDirectory == null) {
+                DirectoryTree.delete(scratch);
             }
         }
     }
@@ -113,7 +113,7 @@ public final class DrCommand {
                         String.format(
                                 Locale.ROOT,
                                 "%s: %d objects of %,d bytes, %,d records%nrecovery point  %.1f s before the disaster: %d of %d objects written since are lost%nrecovery time   %.1f s: %.1f s to import, %.1f s to start all roles%nsalvaged from node disks alone: %d of %d objects",
-                                report.isWhole() ? "fully recovered" : "RECOVERY INCOMPLETE",
+                                report.isFullyRecovered() ? "fully recovered" : "RECOVERY INCOMPLETE",
                                 report.objectCount(),
                                 report.objectBytes(),
                                 report.recordCount(),

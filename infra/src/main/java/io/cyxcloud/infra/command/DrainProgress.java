@@ -1,6 +1,6 @@
 package io.cyxcloud.infra.command;
 
-import io.cyxcloud.events.node.MembershipCommand.NoteHoldings;
+import io.cyxcloud.events.node.MembershipCommand.ReportDrainProgress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Locale;
@@ -23,11 +23,11 @@ final class DrainProgress {
  * A sample of the data that remains to be copied.
  * @param shardCount shards that are stored only on the draining node
  */
-    record Left(long atMs, long shardCount, long bytes) {}
+    record Remaining(long atMs, long shardCount, long bytes) {}
 
     private final int partitionCount;
-    private final Map<Integer, NoteHoldings> counts = new TreeMap<>();
-    private final Deque<Left> history = new ArrayDeque<>();
+    private final Map<Integer, ReportDrainProgress> counts = new TreeMap<>();
+    private final Deque<Remaining> history = new ArrayDeque<>();
 
     /**
  * Creates a tracker with no samples.
@@ -37,14 +37,14 @@ final class DrainProgress {
         this.partitionCount = partitionCount;
     }
 
-    void note(NoteHoldings count, long nowMs) {
+    void update(ReportDrainProgress count, long nowMs) {
         counts.put(count.partition(), count);
-        if (isKnown()) {
+        if (hasAllCounts()) {
             history.add(
-                    new Left(
+                    new Remaining(
                             nowMs,
-                            counts.values().stream().mapToLong(NoteHoldings::shardCount).sum(),
-                            counts.values().stream().mapToLong(NoteHoldings::bytes).sum()));
+                            counts.values().stream().mapToLong(ReportDrainProgress::shardCount).sum(),
+                            counts.values().stream().mapToLong(ReportDrainProgress::bytes).sum()));
         }
         while (history.size() > 2 && nowMs - history.getFirst().atMs() > WINDOW_MS) {
             history.removeFirst();
@@ -54,7 +54,7 @@ final class DrainProgress {
     /**
  * Returns whether every partition has reported a count.
  */
-    boolean isKnown() {
+    boolean hasAllCounts() {
         return counts.size() >= partitionCount;
     }
 
@@ -65,8 +65,8 @@ final class DrainProgress {
         if (history.size() < 2) {
             return 0;
         }
-        Left first = history.getFirst();
-        Left last = history.getLast();
+        Remaining first = history.getFirst();
+        Remaining last = history.getLast();
         long ms = last.atMs() - first.atMs();
         return ms == 0 ? 0 : Math.max(0, (first.bytes() - last.bytes()) * 1_000 / ms);
     }
@@ -74,7 +74,7 @@ final class DrainProgress {
     /**
  * Returns the estimated seconds to completion at the current rate.
  */
-    OptionalLong secondsLeft() {
+    OptionalLong secondsRemaining() {
         long rate = bytesPerSecond();
         return rate == 0 || history.isEmpty()
                 ? OptionalLong.empty()
@@ -88,21 +88,21 @@ final class DrainProgress {
         if (history.isEmpty()) {
             return "counting shards (%d of %d partitions)".formatted(counts.size(), partitionCount);
         }
-        Left left = history.getLast();
-        if (left.shardCount() == 0) {
+        Remaining remaining = history.getLast();
+        if (remaining.shardCount() == 0) {
             return "all shards are copied; going offline";
         }
-        String rest = "%,d shards, %.1f MiB left".formatted(left.shardCount(), left.bytes() / MIB);
-        OptionalLong seconds = secondsLeft();
+        String rest = "%,d shards, %.1f MiB left".formatted(remaining.shardCount(), remaining.bytes() / MIB);
+        OptionalLong seconds = secondsRemaining();
         return String.format(
                 Locale.ROOT,
                 "%s, %.1f MiB/s, %s",
                 rest,
                 bytesPerSecond() / MIB,
-                seconds.isPresent() ? time(seconds.getAsLong()) + " to go" : "time unknown");
+                seconds.isPresent() ? formatDuration(seconds.getAsLong()) + " to go" : "time unknown");
     }
 
-    private static String time(long seconds) {
+    private static String formatDuration(long seconds) {
         return seconds < 60
                 ? seconds + " s"
                 : seconds < 3_600

@@ -3,11 +3,11 @@ package io.cyxcloud.infra.command;
 import io.cyxcloud.events.log.EventTail;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.node.MembershipCommand;
-import io.cyxcloud.events.node.MembershipCommand.NoteHoldings;
+import io.cyxcloud.events.node.MembershipCommand.ReportDrainProgress;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.OrderKind;
+import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.placement.client.ClusterView;
 import java.time.Duration;
 import java.util.function.BiConsumer;
@@ -19,16 +19,16 @@ final class DrainWatch implements AutoCloseable {
     /**
  * The state of the drain when the watch ended.
  */
-    enum End {
+    enum Result {
         OFFLINE,
         CANCELLED,
         /**
  * The drain is still running.
  */
-        TIME_UP
+        IN_PROGRESS
     }
 
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     private final NodeId node;
     private final ClusterView view;
@@ -49,39 +49,39 @@ final class DrainWatch implements AutoCloseable {
     /**
  * Blocks until the node is offline, the drain is cancelled, or the timeout expires.
  * @param once whether to return as soon as every partition has reported a count
- * @param lines called with the progress and the node whenever the progress changes
+ * @param listener called with the progress and the node whenever the progress changes
  */
-    End follow(boolean once, Duration atMost, BiConsumer<DrainProgress, NodeInfo> lines)
+    Result follow(boolean once, Duration timeout, BiConsumer<DrainProgress, NodeInfo> listener)
             throws InterruptedException {
-        long endNs = System.nanoTime() + atMost.toNanos();
-        String said = "";
+        long endNs = System.nanoTime() + timeout.toNanos();
+        String lastLine = "";
         while (System.nanoTime() < endNs) {
             counts.drain((_, _, command) -> {
-                if (command instanceof NoteHoldings count && count.node().equals(node)) {
-                    progress.note(count, System.currentTimeMillis());
+                if (command instanceof ReportDrainProgress count && count.node().equals(node)) {
+                    progress.update(count, System.currentTimeMillis());
                 }
             });
             NodeInfo now = view.map().node(node).orElse(null);
-            if (now != null && now.isUnder(OrderKind.REMOVED)) {
-                return End.OFFLINE; // The node was replaced and sends no heartbeats.
+            if (now != null && now.hasAdminState(AdminStateKind.REMOVED)) {
+                return Result.OFFLINE; // The node was replaced and sends no heartbeats.
             }
-            if (now == null || !(now.isLeaving() || now.isUnder(OrderKind.OFFLINE))) {
-                return End.CANCELLED;
+            if (now == null || !(now.isDraining() || now.hasAdminState(AdminStateKind.OFFLINE))) {
+                return Result.CANCELLED;
             }
-            if (now.isUnder(OrderKind.OFFLINE)) {
-                return End.OFFLINE;
+            if (now.hasAdminState(AdminStateKind.OFFLINE)) {
+                return Result.OFFLINE;
             }
             String line = progress.line();
-            if (!line.equals(said)) {
-                said = line;
-                lines.accept(progress, now);
+            if (!line.equals(lastLine)) {
+                lastLine = line;
+                listener.accept(progress, now);
             }
-            if (once && progress.isKnown()) {
-                return End.TIME_UP;
+            if (once && progress.hasAllCounts()) {
+                return Result.IN_PROGRESS;
             }
-            Thread.sleep(BETWEEN_LOOKS);
+            Thread.sleep(POLL_INTERVAL);
         }
-        return End.TIME_UP;
+        return Result.IN_PROGRESS;
     }
 
     @Override

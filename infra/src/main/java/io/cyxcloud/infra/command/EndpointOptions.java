@@ -2,7 +2,7 @@ package io.cyxcloud.infra.command;
 
 import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.dev.DevPorts;
-import io.cyxcloud.infra.roles.OwnGateway;
+import io.cyxcloud.infra.roles.EmbeddedGateway;
 import io.cyxcloud.infra.roles.RootCredentials;
 import io.cyxcloud.infra.s3client.CredentialSource;
 import io.cyxcloud.infra.s3client.Credentials;
@@ -71,7 +71,7 @@ final class EndpointOptions {
             throw new OperatorException("--direct and --endpoint cannot be used together");
         }
         try {
-            OwnGateway gateway = OwnGateway.start(cluster.ofGateway("--direct"));
+            EmbeddedGateway gateway = EmbeddedGateway.start(cluster.gatewayLoader("--direct"));
             RootCredentials root = gateway.root();
             return new S3Endpoint(
                     gateway.endpoint(),

@@ -76,24 +76,24 @@ public final class EraseCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        VersionName named = version == null ? null : ObjectsCommand.version(version);
-        String what =
-                (named == null ? "everything" : "version " + version)
+        VersionName versionName = version == null ? null : ObjectsCommand.version(version);
+        String target =
+                (versionName == null ? "everything" : "version " + version)
                         + " of %s in %s".formatted(key, bucket);
-        CyxConfig config = broker.awaitedCluster("object");
+        CyxConfig config = broker.awaitCluster("object");
         try (ProcessContext context = ProcessContext.connect(config, false, _ -> {})) {
             Metadata metadata = context.metadata(config);
             BucketRow row = ObjectsCommand.bucket(metadata, bucket);
-            if (!yes && !Terminal.confirms("This cannot be undone. Erase " + what)) {
+            if (!yes && !Terminal.confirm("This cannot be undone. Erase " + target)) {
                 throw new OperatorException("nothing was erased");
             }
-            if (metadata.only(row)
+            if (metadata.pinnedTo(row)
                             .execute(
                                     new EraseObject(
                                             new CommandId(UUID.randomUUID()),
                                             row.bucket(),
                                             key,
-                                            named,
+                                            versionName,
                                             by,
                                             bypassGovernance))
                     instanceof ObjectRejected rejected) {
@@ -109,7 +109,7 @@ public final class EraseCommand implements Callable<Integer> {
                     e);
         }
         PrintWriter out = spec.commandLine().getOut();
-        out.println(json ? EventJson.render(new Erased(bucket, key, version)) : "erased " + what);
+        out.println(json ? EventJson.render(new Erased(bucket, key, version)) : "erased " + target);
         out.flush();
         return 0;
     }

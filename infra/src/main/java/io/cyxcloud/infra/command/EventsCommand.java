@@ -59,14 +59,14 @@ public final class EventsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         List<Topic<?>> selected = selected();
-        CyxConfig.Kafka kafka = broker.awaited("events");
+        CyxConfig.Kafka kafka = broker.awaitKafka("events");
         KafkaAccess access = BrokerLink.access(kafka);
-        EventTail.From begin =
+        EventTail.From start =
                 from != null ? from : follow ? EventTail.From.NOW : EventTail.From.BEGINNING;
         if (follow) {
-            follow(access, selected, begin);
+            follow(access, selected, start);
         } else {
-            selected.forEach(topic -> drain(access, topic, begin));
+            selected.forEach(topic -> drain(access, topic, start));
             out.flush();
         }
         return 0;
@@ -80,23 +80,23 @@ public final class EventsCommand implements Callable<Integer> {
                     Topics.ALL.stream()
                             .filter(topic -> topic.name().equals(full))
                             .findFirst()
-                            .orElseThrow(() -> unknown(name)));
+                            .orElseThrow(() -> unknownTopic(name)));
         }
         if (selected.isEmpty()) {
             Topics.ALL.stream()
-                    .filter(topic -> !Topics.LOUD.contains(topic))
+                    .filter(topic -> !Topics.HIGH_VOLUME.contains(topic))
                     .forEach(selected::add);
         }
         return selected;
     }
 
-    private static OperatorException unknown(String name) {
+    private static OperatorException unknownTopic(String name) {
         return new OperatorException(
                 "unknown topic " + name + "; available topics: " + Topics.ALL.stream().map(topic -> topic.name().substring(PREFIX.length())).collect(Collectors.joining(", ")));
     }
 
-    private <T> void drain(KafkaAccess access, Topic<T> topic, EventTail.From begin) {
-        EventTail<T> tail = new EventTail<>(access, topic, begin);
+    private <T> void drain(KafkaAccess access, Topic<T> topic, EventTail.From start) {
+        EventTail<T> tail = new EventTail<>(access, topic, start);
         try {
             tail.drain(printer(topic, () -> {}));
         } finally {
@@ -104,9 +104,9 @@ public final class EventsCommand implements Callable<Integer> {
         }
     }
 
-    private void follow(KafkaAccess access, List<Topic<?>> selected, EventTail.From begin)
+    private void follow(KafkaAccess access, List<Topic<?>> selected, EventTail.From start)
             throws InterruptedException {
-        CountDownLatch over = new CountDownLatch(1);
+        CountDownLatch finished = new CountDownLatch(1);
         AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
         for (Topic<?> topic : selected) {
             Thread.ofPlatform()
@@ -114,23 +114,23 @@ public final class EventsCommand implements Callable<Integer> {
                     .name("tail-" + topic)
                     .start(() -> {
                         try {
-                            run(access, topic, begin);
+                            run(access, topic, start);
                         } catch (RuntimeException e) {
                             failure.compareAndSet(null, e);
                         } finally {
-                            over.countDown();
+                            finished.countDown();
                         }
                     });
         }
-        over.await(); // Returns when stdout is closed or a tail fails. Ctrl-C ends the process.
+        finished.await(); // Returns when stdout is closed or a tail fails. Ctrl-C ends the process.
         RuntimeException failed = failure.get();
         if (failed != null && !out.checkError()) {
             throw failed;
         }
     }
 
-    private <T> void run(KafkaAccess access, Topic<T> topic, EventTail.From begin) {
-        EventTail<T> tail = new EventTail<>(access, topic, begin);
+    private <T> void run(KafkaAccess access, Topic<T> topic, EventTail.From start) {
+        EventTail<T> tail = new EventTail<>(access, topic, start);
         tail.run(
                 printer(
                         topic,

@@ -5,7 +5,7 @@ import io.cyxcloud.infra.broker.BrokerLink;
 import io.cyxcloud.infra.config.ConfigValue;
 import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.roles.ProcessContext;
-import io.cyxcloud.infra.status.SpaceWatch;
+import io.cyxcloud.infra.status.NodeSpaceReader;
 import io.cyxcloud.infra.status.core.NodeSpace;
 import io.cyxcloud.placement.client.HistoryTrim;
 import io.cyxcloud.placement.client.Metadata;
@@ -69,16 +69,16 @@ public final class HistoryCommand {
                     boolean noWait)
             throws InterruptedException {
         Duration keep = duration(keepText);
-        CyxConfig config = broker.awaitedCluster("history");
+        CyxConfig config = broker.awaitCluster("history");
         try (ProcessContext context = ProcessContext.connect(config, false, _ -> {});
-                SpaceWatch space = new SpaceWatch(BrokerLink.access(config.kafka()))) {
+                NodeSpaceReader space = new NodeSpaceReader(BrokerLink.access(config.kafka()))) {
             Metadata metadata = context.metadata(config);
             var _ = metadata.history(); // fails before the prompt if metadata is unavailable
             String prompt =
                     "Objects deleted or overwritten more than %s ago will be lost for good, in all"
                                     .formatted(keepText)
                             + " buckets. Trim the history";
-            if (!yes && !Terminal.confirms(prompt)) {
+            if (!yes && !Terminal.confirm(prompt)) {
                 throw new OperatorException("the history was not trimmed");
             }
             NodeSpace before = space.read();
@@ -97,7 +97,7 @@ public final class HistoryCommand {
     }
 
     /** Prints progress until the nodes have stopped deleting and compacting. */
-    private void follow(SpaceWatch space, NodeSpace before) throws InterruptedException {
+    private void follow(NodeSpaceReader space, NodeSpace before) throws InterruptedException {
         NodeSpace last = before;
         for (int idlePolls = 0; idlePolls < IDLE_POLLS_MAX; idlePolls++) {
             Thread.sleep(POLL);

@@ -6,15 +6,15 @@ import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
-import io.cyxcloud.events.object.ObjectEvent.BucketSealed;
-import io.cyxcloud.events.object.ObjectEvent.BucketUnsealed;
+import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
+import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
 import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
 import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectErased;
-import io.cyxcloud.events.object.ObjectEvent.ObjectHeld;
-import io.cyxcloud.events.object.ObjectEvent.ObjectRetained;
+import io.cyxcloud.events.object.ObjectEvent.ObjectLegalHoldSet;
+import io.cyxcloud.events.object.ObjectEvent.ObjectRetentionSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTagged;
 import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
 import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
@@ -46,7 +46,7 @@ record HistoryEntry(Topic<?> topic, LogPosition position, long atMs, Object even
     String text() {
         return Instant.ofEpochMilli(atMs)
                 + "  "
-                + (event instanceof ObjectEvent of ? said(of) : fields(event));
+                + (event instanceof ObjectEvent of ? describe(of) : fields(event));
     }
 
     /**
@@ -62,7 +62,7 @@ record HistoryEntry(Topic<?> topic, LogPosition position, long atMs, Object even
         };
     }
 
-    private static String said(ObjectEvent event) {
+    private static String describe(ObjectEvent event) {
         return switch (event) {
             case ObjectCommitted of ->
                     String.format(
@@ -75,15 +75,15 @@ record HistoryEntry(Topic<?> topic, LogPosition position, long atMs, Object even
                     "delete marker created: " + version(of.sequence(), of.version());
             case ObjectDeleted of -> "permanently deleted: " + version(of.sequence(), of.version());
             case ObjectErased of ->
-                    "erased by %s, including history: %s".formatted(of.by(), of.versions().stream().map(id -> id.value().toString()).collect(Collectors.joining(", ")));
+                    "erased by %s, including history: %s".formatted(of.requestedBy(), of.versions().stream().map(id -> id.value().toString()).collect(Collectors.joining(", ")));
             case ObjectTagged of ->
                     "tagged " + of.tags() + ": " + version(of.sequence(), of.version());
-            case ObjectRetained of ->
+            case ObjectRetentionSet of ->
                     "retention "
                             + EventJson.render(of.retention())
                             + ": "
                             + version(of.sequence(), of.version());
-            case ObjectHeld of ->
+            case ObjectLegalHoldSet of ->
                     "legal hold "
                             + (of.legalHold() ? "on: " : "off: ")
                             + version(of.sequence(), of.version());
@@ -98,7 +98,7 @@ record HistoryEntry(Topic<?> topic, LogPosition position, long atMs, Object even
                             of.upload());
             case UploadCompleted of -> "upload completed: " + of.upload();
             case UploadAborted of -> "upload aborted: " + of.upload();
-            case BucketSealed _, BucketUnsealed _, BucketRulesApplied _ -> fields(event);
+            case BucketFenced _, BucketUnfenced _, BucketRulesApplied _ -> fields(event);
         };
     }
 

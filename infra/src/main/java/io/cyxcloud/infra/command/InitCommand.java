@@ -3,7 +3,7 @@ package io.cyxcloud.infra.command;
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.infra.OperatorException;
-import io.cyxcloud.infra.pki.ClusterAuthority;
+import io.cyxcloud.infra.pki.CertificateAuthority;
 import io.cyxcloud.infra.roles.RootCredentials;
 import io.cyxcloud.infra.status.EventJson;
 import io.cyxcloud.ingest.IngestException;
@@ -54,15 +54,15 @@ public final class InitCommand implements Callable<Integer> {
     @Parameters(
             arity = "1..*",
             paramLabel = "ROLE:NAME",
-            converter = Holders.class,
+            converter = IdentityConverter.class,
             description =
                     "Processes to issue certificates for. ROLE is node, gateway, placement, repair or operator (the console and CLI commands that query metadata). NAME is the host name; for a node it is also the node.id.")
-    List<PeerIdentity> holders;
+    List<PeerIdentity> identities;
 
     /**
  * Parses an identity such as {@code node:dc1-n1}.
  */
-    static final class Holders implements ITypeConverter<PeerIdentity> {
+    static final class IdentityConverter implements ITypeConverter<PeerIdentity> {
         @Override
         public PeerIdentity convert(String text) {
             int colon = text.indexOf(':');
@@ -79,10 +79,10 @@ public final class InitCommand implements Callable<Integer> {
     }
 
     private record Issued(String role, String name, String certificate, String key) {
-        static Issued of(PeerIdentity holder, TlsFiles files) {
+        static Issued of(PeerIdentity identity, TlsFiles files) {
             return new Issued(
-                    holder.role().text(),
-                    holder.name(),
+                    identity.role().text(),
+                    identity.name(),
                     files.certificate().toString(),
                     files.key().toString());
         }
@@ -97,7 +97,7 @@ public final class InitCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         PrintWriter out = spec.commandLine().getOut();
         Path pki = dir.resolve("pki");
-        ClusterAuthority authority = ClusterAuthority.openOrCreate(pki, Clock.systemUTC());
+        CertificateAuthority authority = CertificateAuthority.openOrCreate(pki, Clock.systemUTC());
         Path credentials = dir.resolve("credentials");
         if (!Files.exists(credentials)) {
             var _ = RootCredentials.generate(credentials);
@@ -109,9 +109,9 @@ public final class InitCommand implements Callable<Integer> {
         } catch (IngestException e) {
             throw new OperatorException(keys + ": " + e.getMessage(), e);
         }
-        for (PeerIdentity holder : holders) {
-            TlsFiles files = authority.issueOnce(holder, List.of(holder.name()));
-            Issued issued = Issued.of(holder, files);
+        for (PeerIdentity identity : identities) {
+            TlsFiles files = authority.issueIfAbsent(identity, List.of(identity.name()));
+            Issued issued = Issued.of(identity, files);
             out.println(json ? EventJson.render(issued) : issued);
         }
         if (json) {

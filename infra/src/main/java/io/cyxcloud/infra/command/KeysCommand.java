@@ -48,9 +48,9 @@ public final class KeysCommand {
                 description = "File that contains the current passphrase, if the key file is locked.")
         private @Nullable Path current;
 
-        private <T> T open(Step<T> step) throws IOException {
-            try (Passphrase now = current == null ? null : Passphrase.read(current)) {
-                return step.make(now);
+        private <T> T open(KeyFileAction<T> step) throws IOException {
+            try (Passphrase currentPassphrase = current == null ? null : Passphrase.read(current)) {
+                return step.apply(currentPassphrase);
             } catch (NoSuchFileException e) {
                 throw new OperatorException(e.getFile() + " does not exist", e);
             } catch (IngestException e) {
@@ -59,12 +59,12 @@ public final class KeysCommand {
         }
 
         private void change(UnaryOperator<KeySet> change) throws IOException {
-            var _ = open(now -> KeyFile.change(file, now, change));
+            var _ = open(currentPassphrase -> KeyFile.change(file, currentPassphrase, change));
         }
     }
 
-    private interface Step<T> {
-        T make(@Nullable Passphrase current) throws IOException;
+    private interface KeyFileAction<T> {
+        T apply(@Nullable Passphrase current) throws IOException;
     }
 
     @Command(name = "list", description = "List the keys. Does not print key material.")
@@ -72,19 +72,19 @@ public final class KeysCommand {
             @Mixin KeyOption key,
             @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws IOException {
-        KeySet keys = key.open(now -> KeyFile.read(key.file, now));
+        KeySet keys = key.open(currentPassphrase -> KeyFile.read(key.file, currentPassphrase));
         if (json) {
             System.out.print(EventJson.lines(keys.summaries()));
             return 0;
         }
         System.out.printf("%-40s %8s  %-24s %s%n", "KEY", "VERSIONS", "NEWEST SINCE", "STATE");
-        for (KeySet.Summary one : keys.summaries()) {
+        for (KeySet.Summary summary : keys.summaries()) {
             System.out.printf(
                     "%-40s %8d  %-24s %s%n",
-                    one.name(),
-                    one.versionCount(),
-                    one.fromMs() == 0 ? "initial" : Instant.ofEpochMilli(one.fromMs()),
-                    one.enabled() ? "enabled" : "disabled");
+                    summary.name(),
+                    summary.versionCount(),
+                    summary.fromMs() == 0 ? "initial" : Instant.ofEpochMilli(summary.fromMs()),
+                    summary.enabled() ? "enabled" : "disabled");
         }
         return 0;
     }
@@ -113,7 +113,7 @@ public final class KeysCommand {
             @Parameters(
                             paramLabel = "NAME",
                             arity = "0..1",
-                            defaultValue = KeySet.OWN,
+                            defaultValue = KeySet.MASTER,
                             description = "Key name (default: ${DEFAULT-VALUE}, the cluster's default key).")
                     String name)
             throws IOException {
@@ -163,9 +163,9 @@ public final class KeysCommand {
                     Path next)
             throws IOException {
         var _ =
-                key.open(now -> {
-                    try (Passphrase then = Passphrase.read(next)) {
-                        KeyFile.lock(key.file, now, then);
+                key.open(currentPassphrase -> {
+                    try (Passphrase newPassphrase = Passphrase.read(next)) {
+                        KeyFile.lock(key.file, currentPassphrase, newPassphrase);
                         return next;
                     }
                 });
@@ -215,7 +215,7 @@ public final class KeysCommand {
             throw new OperatorException(file + " already exists");
         }
         try {
-            TransitLock.draw(engine, name, token.toAbsolutePath()).write(file);
+            TransitLock.generate(engine, name, token.toAbsolutePath()).write(file);
         } catch (NoSuchFileException e) {
             throw new OperatorException(e.getFile() + " does not exist", e);
         } catch (IngestException e) {
@@ -228,12 +228,12 @@ public final class KeysCommand {
     @Command(name = "unlock", description = "Remove the passphrase. The key file then holds the keys unencrypted.")
     int unlock(@Mixin KeyOption key) throws IOException {
         var _ =
-                key.open(now -> {
-                    if (now == null) {
+                key.open(currentPassphrase -> {
+                    if (currentPassphrase == null) {
                         throw new OperatorException("specify the passphrase file with --current FILE");
                     }
-                    KeyFile.unlock(key.file, now);
-                    return now;
+                    KeyFile.unlock(key.file, currentPassphrase);
+                    return currentPassphrase;
                 });
         System.out.println("unlocked " + key.file);
         return 0;
@@ -257,16 +257,16 @@ public final class KeysCommand {
                             paramLabel = "DIR",
                             required = true,
                             description = "Output directory. Each share is written to its own file.")
-                    Path folder)
+                    Path directory)
             throws IOException {
         List<Path> written =
-                key.open(now -> {
+                key.open(currentPassphrase -> {
                     List<String> lines =
-                            KeyShares.split(KeyFile.read(key.file, now), shares, threshold);
-                    DurableFiles.createDirectories(folder);
+                            KeyShares.split(KeyFile.read(key.file, currentPassphrase), shares, threshold);
+                    DurableFiles.createDirectories(directory);
                     List<Path> files = new ArrayList<>();
                     for (String line : lines) {
-                        Path file = folder.resolve("share-" + (files.size() + 1));
+                        Path file = directory.resolve("share-" + (files.size() + 1));
                         KeyFile.writeSecret(file, line);
                         files.add(file);
                     }
@@ -294,16 +294,16 @@ public final class KeysCommand {
             @Parameters(paramLabel = "SHARE", arity = "1..*", description = "Share files.")
                     List<Path> shares)
             throws IOException {
-        KeyOption none = new KeyOption();
-        none.current = passphrase;
+        KeyOption keyOption = new KeyOption();
+        keyOption.current = passphrase;
         int count =
-                none.open(then -> {
+                keyOption.open(newPassphrase -> {
                     List<String> lines = new ArrayList<>();
                     for (Path share : shares) {
                         lines.add(Files.readString(share));
                     }
                     KeySet keys = KeyShares.join(lines);
-                    KeyFile.restore(file, keys, then);
+                    KeyFile.restore(file, keys, newPassphrase);
                     return keys.summaries().size();
                 });
         System.out.println("recovered " + file + " with " + count + " keys");

@@ -2,10 +2,10 @@ package io.cyxcloud.infra.command;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.cyxcloud.infra.transfer.Place;
-import io.cyxcloud.infra.transfer.Place.Remote;
+import io.cyxcloud.infra.transfer.TransferLocation;
+import io.cyxcloud.infra.transfer.TransferLocation.Remote;
 import io.cyxcloud.infra.transfer.S3Endpoint;
-import io.cyxcloud.infra.transfer.core.Item;
+import io.cyxcloud.infra.transfer.core.TransferItem;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -36,7 +36,7 @@ public final class ListCommand implements Callable<Integer> {
             arity = "0..1",
             paramLabel = "LOCATION",
             description = "s3://BUCKET/PREFIX. Default: all buckets.")
-    private @Nullable String place;
+    private @Nullable String location;
 
     @Option(
             names = {"-r", "--recursive"},
@@ -53,11 +53,11 @@ public final class ListCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (S3Endpoint endpoint = options.open()) {
-            if (place == null) {
+            if (location == null) {
                 endpoint.buckets(
                         bucket -> print(bucket.creationDate(), null, "bucket", bucket.name()));
             } else {
-                list(endpoint, Place.remote(place));
+                list(endpoint, TransferLocation.remote(location));
             }
         }
         spec.commandLine().getOut().flush();
@@ -68,11 +68,11 @@ public final class ListCommand implements Callable<Integer> {
         if (recursive) {
             endpoint.list(prefix, this::print);
         } else {
-            endpoint.listFolder(prefix, folder -> print(null, null, "prefix", folder), this::print);
+            endpoint.listDirectory(prefix, directory -> print(null, null, "prefix", directory), this::print);
         }
     }
 
-    private void print(Item item) {
+    private void print(TransferItem item) {
         print(Instant.ofEpochMilli(item.modifiedMs()), item.sizeBytes(), "key", item.name());
     }
 

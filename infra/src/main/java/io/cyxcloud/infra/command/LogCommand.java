@@ -4,11 +4,11 @@ import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.archive.Archive;
-import io.cyxcloud.infra.archive.ArchivePlace;
-import io.cyxcloud.infra.archive.CutChain;
+import io.cyxcloud.infra.archive.ArchiveLocation;
+import io.cyxcloud.infra.archive.ManifestChain;
 import io.cyxcloud.infra.archive.LogExport;
 import io.cyxcloud.infra.archive.LogImport;
-import io.cyxcloud.infra.archive.core.Cut;
+import io.cyxcloud.infra.archive.core.ExportManifest;
 import io.cyxcloud.infra.broker.BrokerLink;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -51,7 +51,7 @@ public final class LogCommand {
                             required = true,
                             paramLabel = "LOCATION",
                             description = "Directory or s3://BUCKET/PREFIX. Each location holds the export of one log.")
-                    String place,
+                    String location,
             @Option(names = "--follow", description = "Keep exporting new records until Ctrl-C.")
                     boolean follow,
             @Option(
@@ -64,19 +64,19 @@ public final class LogCommand {
             @Option(names = "--json", description = "Print each step as JSON.") boolean json,
             @Mixin BrokerOptions broker)
             throws IOException, InterruptedException {
-        KafkaAccess kafka = BrokerLink.access(broker.awaited("log"));
-        Archive archive = archive(place);
+        KafkaAccess kafka = BrokerLink.access(broker.awaitKafka("log"));
+        Archive archive = archive(location);
         PrintWriter out = spec.commandLine().getOut();
         while (true) {
             try (LogExport export =
-                    new LogExport(kafka, archive, cut -> print(LogReport.step(cut, json)))) {
-                Optional<Cut> made = export.run();
-                if (made.isEmpty() && !follow && !json) {
+                    new LogExport(kafka, archive, manifest -> print(LogReport.step(manifest, json)))) {
+                Optional<ExportManifest> manifest = export.run();
+                if (manifest.isEmpty() && !follow && !json) {
                     print("nothing new since the last export");
                 }
                 while (follow && !out.checkError()) {
                     Thread.sleep(everySeconds * MS);
-                    var _ = export.runOnNews();
+                    var _ = export.runIfChanged();
                 }
                 return 0;
             } catch (LogUnavailableException | KafkaException | IOException e) {
@@ -103,15 +103,15 @@ public final class LogCommand {
                             required = true,
                             paramLabel = "LOCATION",
                             description = "Location that 'log export' wrote to.")
-                    String place,
+                    String location,
             @Option(names = "--json", description = "Print each step as JSON.") boolean json,
             @Mixin BrokerOptions broker)
             throws IOException, InterruptedException {
         try {
-            Cut last =
+            ExportManifest last =
                     new LogImport(
-                                    broker.awaitedBroker("log").kafka(),
-                                    archive(place),
+                                    broker.awaitBroker("log").kafka(),
+                                    archive(location),
                                     progress -> print(LogReport.progress(progress, json)))
                             .run();
             if (!json) {
@@ -133,29 +133,29 @@ public final class LogCommand {
                             required = true,
                             paramLabel = "LOCATION",
                             description = "Location that 'log export' wrote to.")
-                    String place,
+                    String location,
             @Option(names = "--json", description = "Print the last step as JSON.") boolean json)
             throws IOException {
-        CutChain chain = new CutChain(archive(place));
-        Cut last = chain.lastWhole();
-        chain.walk(
+        ManifestChain chain = new ManifestChain(archive(location));
+        ExportManifest last = chain.lastConsistent();
+        chain.scan(
                 last,
-                (cut, records) -> {
-                    if (records.size() != cut.recordCount()) {
+                (manifest, records) -> {
+                    if (records.size() != manifest.recordCount()) {
                         throw new OperatorException(
                                 "%s has %d records, not %d"
-                                        .formatted(cut.file(), records.size(), cut.recordCount()));
+                                        .formatted(manifest.file(), records.size(), manifest.recordCount()));
                     }
                 });
-        print(json ? LogReport.step(last, true) : LogReport.sound(last));
+        print(json ? LogReport.step(last, true) : LogReport.verified(last));
         return 0;
     }
 
     /**
  * Opens the archive at a location given on the command line.
  */
-    static Archive archive(String place) {
-        return ArchivePlace.open(place, System.getenv());
+    static Archive archive(String location) {
+        return ArchiveLocation.open(location, System.getenv());
     }
 
     private void print(String line) {

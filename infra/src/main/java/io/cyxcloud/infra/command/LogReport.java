@@ -1,7 +1,7 @@
 package io.cyxcloud.infra.command;
 
 import io.cyxcloud.infra.archive.LogImport;
-import io.cyxcloud.infra.archive.core.Cut;
+import io.cyxcloud.infra.archive.core.ExportManifest;
 import io.cyxcloud.infra.status.EventJson;
 import java.time.Instant;
 import java.util.Locale;
@@ -15,16 +15,16 @@ final class LogReport {
     /**
  * Formats one exported step.
  */
-    static String step(Cut cut, boolean json) {
+    static String step(ExportManifest manifest, boolean json) {
         return json
-                ? EventJson.render(cut).toString()
+                ? EventJson.render(manifest).toString()
                 : String.format(
                         Locale.ROOT,
                         "step %d: %,d records, %,d in total; %s",
-                        cut.number(),
-                        cut.recordCount(),
-                        cut.recordsSoFar(),
-                        cut.whole() ? "complete as of " + time(cut) : "more to follow");
+                        manifest.number(),
+                        manifest.recordCount(),
+                        manifest.recordsSoFar(),
+                        manifest.whole() ? "complete as of " + time(manifest) : "more to follow");
     }
 
     /**
@@ -36,7 +36,7 @@ final class LogReport {
                 : String.format(
                         Locale.ROOT,
                         "%,d of %,d records, %,d per second",
-                        progress.cut().recordsSoFar(),
+                        progress.manifest().recordsSoFar(),
                         progress.recordTotal(),
                         progress.recordsPerSecond());
     }
@@ -44,14 +44,14 @@ final class LogReport {
     /**
  * Formats the result of an import.
  */
-    static String imported(Cut last) {
+    static String imported(ExportManifest last) {
         return "the log is restored to " + time(last) + "; start the other roles";
     }
 
     /**
  * Formats the result of a successful verification.
  */
-    static String sound(Cut last) {
+    static String verified(ExportManifest last) {
         return String.format(
                 Locale.ROOT,
                 "intact: %d steps, %,d records, complete as of %s",
@@ -60,7 +60,7 @@ final class LogReport {
                 time(last));
     }
 
-    private static Instant time(Cut cut) {
-        return Instant.ofEpochMilli(cut.madeMs());
+    private static Instant time(ExportManifest manifest) {
+        return Instant.ofEpochMilli(manifest.madeMs());
     }
 }

@@ -1,8 +1,8 @@
 package io.cyxcloud.infra.command;
 
 import io.cyxcloud.infra.OperatorException;
-import io.cyxcloud.infra.transfer.Place;
-import io.cyxcloud.infra.transfer.Place.Remote;
+import io.cyxcloud.infra.transfer.TransferLocation;
+import io.cyxcloud.infra.transfer.TransferLocation.Remote;
 import io.cyxcloud.infra.transfer.S3Endpoint;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class MakeBucketCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "BUCKET", description = "s3://BUCKET.")
-    private String place;
+    private String location;
 
     @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
@@ -33,7 +33,7 @@ public final class MakeBucketCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Remote remote = Place.remote(place);
+        Remote remote = TransferLocation.remote(location);
         if (!remote.key().isEmpty()) {
             throw new OperatorException("expected s3://BUCKET, without a key");
         }
@@ -41,7 +41,7 @@ public final class MakeBucketCommand implements Callable<Integer> {
             endpoint.createBucket(remote.bucket());
         }
         if (json) {
-            Terminal.tell(spec, true, new Done(remote.bucket()));
+            Terminal.printResult(spec, true, new Done(remote.bucket()));
         }
         return 0;
     }

@@ -21,23 +21,23 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class ManualCommand implements Callable<Integer> {
     @Parameters(paramLabel = "DIR", description = "Output directory. Created if it does not exist.")
-    private Path folder;
+    private Path directory;
 
     @Spec private CommandSpec spec;
 
     @Override
     public Integer call() throws IOException {
-        Files.createDirectories(folder);
+        Files.createDirectories(directory);
         write(spec.root());
         return 0;
     }
 
     private void write(CommandSpec command) throws IOException {
         ManPage page = new ManPage(command);
-        Files.writeString(folder.resolve(page.name() + ".1"), page.text());
-        for (CommandLine below : command.subcommands().values()) {
-            if (!below.getCommandSpec().usageMessage().hidden()) {
-                write(below.getCommandSpec());
+        Files.writeString(directory.resolve(page.name() + ".1"), page.text());
+        for (CommandLine subcommand : command.subcommands().values()) {
+            if (!subcommand.getCommandSpec().usageMessage().hidden()) {
+                write(subcommand.getCommandSpec());
             }
         }
     }

@@ -2,12 +2,12 @@ package io.cyxcloud.infra.command;
 
 import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.status.EventJson;
-import io.cyxcloud.infra.transfer.Place;
-import io.cyxcloud.infra.transfer.Place.Local;
-import io.cyxcloud.infra.transfer.Progress.Outcome;
+import io.cyxcloud.infra.transfer.TransferLocation;
+import io.cyxcloud.infra.transfer.TransferLocation.Local;
+import io.cyxcloud.infra.transfer.TransferProgress.Outcome;
 import io.cyxcloud.infra.transfer.S3Endpoint;
 import io.cyxcloud.infra.transfer.Transfers;
-import io.cyxcloud.infra.transfer.core.Item;
+import io.cyxcloud.infra.transfer.core.TransferItem;
 import io.cyxcloud.infra.transfer.core.MirrorPlan;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -57,15 +57,15 @@ public final class MirrorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Place source = Place.parse(from);
-        Place target = Place.parse(to);
+        TransferLocation source = TransferLocation.parse(from);
+        TransferLocation target = TransferLocation.parse(to);
         if (source instanceof Local && target instanceof Local) {
             throw new OperatorException("the source or the destination must be s3://BUCKET/PREFIX");
         }
         try (S3Endpoint endpoint = options.open();
                 Transfers transfers = new Transfers(endpoint)) {
             MirrorPlan plan = transfers.compare(source, target);
-            List<Item> surplus = delete ? plan.surplus() : List.of();
+            List<TransferItem> surplus = delete ? plan.surplus() : List.of();
             if (!surplus.isEmpty() && plan.copies().isEmpty() && plan.sameCount() == 0) {
                 throw new OperatorException(
                         "%s is empty; refusing to delete everything in %s".formatted(source, target));
@@ -82,11 +82,11 @@ public final class MirrorCommand implements Callable<Integer> {
             }
             Outcome copies = Terminal.copy(spec, transfers, source, target, plan);
             if (copies.failed() > 0) { // Skip deletions if any copy failed.
-                Terminal.tell(spec, json, new Done(copies, plan.sameCount(), 0));
+                Terminal.printResult(spec, json, new Done(copies, plan.sameCount(), 0));
                 return 1;
             }
             transfers.delete(target, surplus);
-            Terminal.tell(spec, json, new Done(copies, plan.sameCount(), surplus.size()));
+            Terminal.printResult(spec, json, new Done(copies, plan.sameCount(), surplus.size()));
             return 0;
         }
     }

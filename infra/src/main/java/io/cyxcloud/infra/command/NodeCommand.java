@@ -3,7 +3,7 @@ package io.cyxcloud.infra.command;
 import io.cyxcloud.events.node.MembershipCommand.CancelDrain;
 import io.cyxcloud.events.node.MembershipCommand.DrainNode;
 import io.cyxcloud.events.node.MembershipCommand.EndMaintenance;
-import io.cyxcloud.events.node.MembershipCommand.MaintainNode;
+import io.cyxcloud.events.node.MembershipCommand.StartMaintenance;
 import io.cyxcloud.events.node.MembershipCommand.RemoveNode;
 import io.cyxcloud.events.node.MembershipCommand.ReplaceNode;
 import io.cyxcloud.events.topic.Topics;
@@ -41,12 +41,12 @@ public final class NodeCommand implements Callable<Integer> {
     /**
  * Upper bound only: a watch normally ends when the drain does.
  */
-    private static final Duration WATCH_MAX = Duration.ofDays(30);
+    private static final Duration WATCH_TIMEOUT = Duration.ofDays(30);
 
     /**
  * Twice the interval at which chunk partitions count the shards of a small node.
  */
-    private static final Duration COUNT_MAX = Duration.ofSeconds(5);
+    private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(5);
 
     @Mixin private RoleOptions role = new RoleOptions();
 
@@ -90,14 +90,14 @@ public final class NodeCommand implements Callable<Integer> {
                                             "unknown node " + id + ": run 'cyxcloud node list' to list the nodes"));
         }
         print(json ? EventJson.lines(List.of(node)) : NodeReport.table(List.of(node)));
-        if (node.isLeaving() && !json) {
+        if (node.isDraining() && !json) {
             try (DrainWatch watch = watch(kafka, id)) {
                 var _ =
                         watch.follow(
                                 true,
-                                COUNT_MAX,
+                                COUNT_TIMEOUT,
                                 (progress, _) -> {
-                                    if (progress.isKnown()) {
+                                    if (progress.hasAllCounts()) {
                                         print(progress.line() + "\n");
                                     }
                                 });
@@ -128,7 +128,7 @@ public final class NodeCommand implements Callable<Integer> {
             throws InterruptedException {
         CyxConfig.Kafka kafka = options.kafka();
         NodeId node = NodeOptions.node(name);
-        NodeOptions.done(
+        NodeOptions.execute(
                 kafka,
                 new DrainNode(
                         NodeOptions.commandId(),
@@ -161,7 +161,7 @@ public final class NodeCommand implements Callable<Integer> {
             throws InterruptedException {
         CyxConfig.Kafka kafka = options.kafka();
         NodeId node = NodeOptions.node(old);
-        NodeOptions.done(
+        NodeOptions.execute(
                 kafka,
                 new ReplaceNode(
                         NodeOptions.commandId(),
@@ -172,17 +172,17 @@ public final class NodeCommand implements Callable<Integer> {
         return follow(kafka, node, noWait, "power it off if it is still running; it is then removed from the cluster");
     }
 
-    private int follow(CyxConfig.Kafka kafka, NodeId node, boolean noWait, String then)
+    private int follow(CyxConfig.Kafka kafka, NodeId node, boolean noWait, String nextStep)
             throws InterruptedException {
         if (noWait) {
             print("%s is draining; 'cyxcloud node show %s' shows the progress\n".formatted(node, node));
             return 0;
         }
         try (DrainWatch watch = watch(kafka, node)) {
-            DrainWatch.End end =
+            DrainWatch.Result end =
                     watch.follow(
                             false,
-                            WATCH_MAX,
+                            WATCH_TIMEOUT,
                             (progress, now) ->
                                     print(
                                             "%s %s: %s\n"
@@ -192,14 +192,14 @@ public final class NodeCommand implements Callable<Integer> {
                                                             progress.line())));
             return switch (end) {
                 case OFFLINE -> {
-                    print("%s is offline: %s\n".formatted(node, then));
+                    print("%s is offline: %s\n".formatted(node, nextStep));
                     yield 0;
                 }
                 case CANCELLED -> {
                     print("%s is no longer draining: the drain was cancelled\n".formatted(node));
                     yield FAILED;
                 }
-                case TIME_UP -> FAILED;
+                case IN_PROGRESS -> FAILED;
             };
         }
     }
@@ -211,7 +211,7 @@ public final class NodeCommand implements Callable<Integer> {
             @Mixin NodeOptions options,
             @Parameters(paramLabel = "NODE", description = "Node id.") String name)
             throws InterruptedException {
-        options.done(
+        options.execute(
                 new CancelDrain(
                         NodeOptions.commandId(),
                         NodeOptions.node(name),
@@ -238,10 +238,10 @@ public final class NodeCommand implements Callable<Integer> {
             throws InterruptedException {
         NodeId node = NodeOptions.node(name);
         long nowMs = System.currentTimeMillis();
-        options.done(
+        options.execute(
                 end
                         ? new EndMaintenance(NodeOptions.commandId(), node, nowMs)
-                        : new MaintainNode(
+                        : new StartMaintenance(
                                 NodeOptions.commandId(),
                                 node,
                                 NodeOptions.maintenanceMs(duration),
@@ -264,7 +264,7 @@ public final class NodeCommand implements Callable<Integer> {
             @Mixin NodeOptions options,
             @Parameters(paramLabel = "NODE", description = "Node id.") String name)
             throws InterruptedException {
-        options.done(
+        options.execute(
                 new RemoveNode(
                         NodeOptions.commandId(),
                         NodeOptions.node(name),

@@ -1,7 +1,7 @@
 package io.cyxcloud.infra.command;
 
-import io.cyxcloud.events.node.MembershipCommand.MaintainNode;
-import io.cyxcloud.events.node.MembershipCommand.OfOperator;
+import io.cyxcloud.events.node.MembershipCommand.StartMaintenance;
+import io.cyxcloud.events.node.MembershipCommand.AdminCommand;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.infra.OperatorException;
@@ -18,26 +18,26 @@ final class NodeOptions {
     @Mixin private BrokerOptions broker = new BrokerOptions();
 
     CyxConfig.Kafka kafka() throws InterruptedException {
-        return broker.awaited("node");
+        return broker.awaitKafka("node");
     }
 
     CyxConfig config() throws InterruptedException {
-        return broker.awaitedCluster("node");
+        return broker.awaitCluster("node");
     }
 
     /**
  * Executes an admin command.
  * @throws OperatorException if it is rejected or its outcome is unknown
  */
-    void done(OfOperator order) throws InterruptedException {
-        done(kafka(), order);
+    void execute(AdminCommand command) throws InterruptedException {
+        execute(kafka(), command);
     }
 
-    static void done(CyxConfig.Kafka kafka, OfOperator order) throws InterruptedException {
-        try (NodeOrders orders = new NodeOrders(BrokerLink.access(kafka))) {
-            String refusal = orders.execute(order);
-            if (!refusal.isEmpty()) {
-                throw new OperatorException(refusal);
+    static void execute(CyxConfig.Kafka kafka, AdminCommand command) throws InterruptedException {
+        try (NodeAdminClient orders = new NodeAdminClient(BrokerLink.access(kafka))) {
+            String rejection = orders.execute(command);
+            if (!rejection.isEmpty()) {
+                throw new OperatorException(rejection);
             }
         }
     }
@@ -60,7 +60,7 @@ final class NodeOptions {
         } catch (IllegalArgumentException e) {
             throw new OperatorException("invalid duration " + text + ": expected a value such as 30m, 8h or 2d", e);
         }
-        if (ms < 1 || ms > MaintainNode.FOR_MS_MAX) {
+        if (ms < 1 || ms > StartMaintenance.DURATION_MS_MAX) {
             throw new OperatorException("invalid maintenance window " + text + ": expected 1s to 7d");
         }
         return ms;

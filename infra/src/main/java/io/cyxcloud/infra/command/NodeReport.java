@@ -2,8 +2,8 @@ package io.cyxcloud.infra.command;
 
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeOrder;
-import io.cyxcloud.events.value.OrderKind;
+import io.cyxcloud.events.value.AdminState;
+import io.cyxcloud.events.value.AdminStateKind;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -22,7 +22,7 @@ final class NodeReport {
  * Returns all nodes except removed ones.
  */
     static List<NodeInfo> members(ClusterMap map) {
-        return map.nodes().stream().filter(node -> !node.isUnder(OrderKind.REMOVED)).toList();
+        return map.nodes().stream().filter(node -> !node.hasAdminState(AdminStateKind.REMOVED)).toList();
     }
 
     /**
@@ -42,7 +42,7 @@ final class NodeReport {
                                             node.location(),
                                             node.endpoint(),
                                             node.capacityBytes() / GIB,
-                                            order(node.order()))
+                                            adminState(node.adminState()))
                                     .stripTrailing())
                     .append('\n');
         }
@@ -53,20 +53,20 @@ final class NodeReport {
         return node.health().name().toLowerCase(Locale.ROOT);
     }
 
-    private static String order(@Nullable NodeOrder order) {
-        if (order == null) {
+    private static String adminState(@Nullable AdminState adminState) {
+        if (adminState == null) {
             return "";
         }
-        return switch (order.kind()) {
+        return switch (adminState.kind()) {
             case DRAIN ->
                     "drain since "
-                            + time(order.atMs())
-                            + (order.successor() == null
+                            + time(adminState.atMs())
+                            + (adminState.successor() == null
                                     ? ""
-                                    : ", replaced by " + order.successor());
-            case OFFLINE -> "drained at " + time(order.atMs());
-            case REMOVED -> "removed at " + time(order.atMs());
-            case MAINTENANCE -> "maintenance until " + time(order.untilMs());
+                                    : ", replaced by " + adminState.successor());
+            case OFFLINE -> "drained at " + time(adminState.atMs());
+            case REMOVED -> "removed at " + time(adminState.atMs());
+            case MAINTENANCE -> "maintenance until " + time(adminState.untilMs());
         };
     }
 

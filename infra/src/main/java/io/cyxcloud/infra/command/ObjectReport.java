@@ -46,7 +46,7 @@ record ObjectReport(String bucket, String key, ObjectRow row, List<ChunkLocation
                 .formatted(
                         chunk.chunk().stream(),
                         chunk.chunk().index(),
-                        chunk.health().leftCount(),
+                        chunk.health().availableCount(),
                         total,
                         chunk.shardSizeBytes(),
                         IntStream.range(0, total)

@@ -46,7 +46,7 @@ import picocli.CommandLine.Spec;
         subcommands = EraseCommand.class)
 @SuppressWarnings("NullAway.Init") // picocli sets the field
 public final class ObjectsCommand {
-    private static final int CHUNKS_AT_ONCE = 1_000;
+    private static final int CHUNK_BATCH_SIZE = 1_000;
 
     /**
  * Limit on the events that are sorted in memory.
@@ -56,7 +56,7 @@ public final class ObjectsCommand {
     /**
  * Topics whose records are keyed by stream.
  */
-    private static final List<Topic<?>> OF_STREAMS =
+    private static final List<Topic<?>> STREAM_TOPICS =
             List.of(
                     Topics.PLACEMENTS,
                     Topics.SHARD_EVENTS,
@@ -86,7 +86,7 @@ public final class ObjectsCommand {
             @Option(names = "--json", description = "Print one JSON object.") boolean json)
             throws InterruptedException {
         ObjectReport report =
-                asked(
+                queryMetadata(
                         broker,
                         metadata -> {
                             ObjectRow row = row(metadata, bucket, key, version);
@@ -125,23 +125,23 @@ public final class ObjectsCommand {
             @Option(names = "--json", description = "Print one JSON object per line, in the format of 'events'.")
                     boolean json)
             throws InterruptedException {
-        long sinceMs = Moment.parseMs(since);
-        CyxConfig config = broker.awaitedCluster("object");
-        BucketRow of = asked(config, metadata -> bucket(metadata, bucket));
+        long sinceMs = TimestampArgument.parseMs(since);
+        CyxConfig config = broker.awaitCluster("object");
+        BucketRow bucketRow = queryMetadata(config, metadata -> bucket(metadata, bucket));
         KafkaAccess kafka = BrokerLink.access(config.kafka());
         List<HistoryEntry> found =
                 read(
                         kafka,
                         List.of(Topics.OBJECT_EVENTS),
                         sinceMs,
-                        Set.of(Bytes.copyOf(RecordKeys.ofObject(of.bucket(), key))));
+                        Set.of(Bytes.copyOf(RecordKeys.ofObject(bucketRow.bucket(), key))));
         if (shards) {
             Set<Bytes> streams =
                     found.stream()
                             .flatMap(entry -> entry.streams().stream())
                             .map(stream -> Bytes.copyOf(RecordKeys.ofStream(stream)))
                             .collect(Collectors.toSet());
-            found.addAll(read(kafka, OF_STREAMS, sinceMs, streams));
+            found.addAll(read(kafka, STREAM_TOPICS, sinceMs, streams));
             found.sort(Comparator.comparingLong(HistoryEntry::atMs));
         }
         if (found.isEmpty()) {
@@ -194,8 +194,8 @@ public final class ObjectsCommand {
     private static List<ChunkLocation> chunks(Metadata metadata, StreamManifest stream) {
         List<ChunkLocation> chunks = new ArrayList<>();
         StreamId id = stream.stream();
-        for (int first = 0; first < stream.chunkCount(); first += CHUNKS_AT_ONCE) {
-            int count = Math.min(CHUNKS_AT_ONCE, stream.chunkCount() - first);
+        for (int first = 0; first < stream.chunkCount(); first += CHUNK_BATCH_SIZE) {
+            int count = Math.min(CHUNK_BATCH_SIZE, stream.chunkCount() - first);
             chunks.addAll(metadata.chunks(id, first, count));
         }
         return chunks;
@@ -232,15 +232,15 @@ public final class ObjectsCommand {
                 .orElseThrow(() -> new OperatorException("there is no bucket " + name));
     }
 
-    private static <T> T asked(BrokerOptions broker, Function<Metadata, T> question)
+    private static <T> T queryMetadata(BrokerOptions broker, Function<Metadata, T> query)
             throws InterruptedException {
-        return asked(broker.awaitedCluster("object"), question);
+        return queryMetadata(broker.awaitCluster("object"), query);
     }
 
-    private static <T> T asked(CyxConfig config, Function<Metadata, T> question)
+    private static <T> T queryMetadata(CyxConfig config, Function<Metadata, T> query)
             throws InterruptedException {
         try (ProcessContext context = ProcessContext.connect(config, false, _ -> {})) {
-            return question.apply(context.metadata(config));
+            return query.apply(context.metadata(config));
         } catch (MetadataUnavailableException e) {
             throw new OperatorException("metadata is unavailable: " + e.getMessage(), e);
         }

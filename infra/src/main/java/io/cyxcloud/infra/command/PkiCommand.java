@@ -2,7 +2,7 @@ package io.cyxcloud.infra.command;
 
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.infra.OperatorException;
-import io.cyxcloud.infra.pki.ClusterAuthority;
+import io.cyxcloud.infra.pki.CertificateAuthority;
 import io.cyxcloud.infra.pki.IssuedCertificate;
 import io.cyxcloud.infra.status.EventJson;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
@@ -35,7 +35,7 @@ public final class PkiCommand {
     /**
  * Options that select the certificate authority.
  */
-    static final class Authority {
+    static final class AuthorityOptions {
         @Option(
                 names = "--dir",
                 paramLabel = "DIR",
@@ -43,15 +43,15 @@ public final class PkiCommand {
                 description = "CA directory (default: ${DEFAULT-VALUE}).")
         Path dir;
 
-        ClusterAuthority open() throws IOException {
-            return ClusterAuthority.open(dir, Clock.systemUTC());
+        CertificateAuthority open() throws IOException {
+            return CertificateAuthority.open(dir, Clock.systemUTC());
         }
     }
 
     /**
  * Options that select the subject of a certificate.
  */
-    static final class Holder {
+    static final class IdentityOptions {
         @Option(names = "--role", required = true, description = "Process role: ${COMPLETION-CANDIDATES}.")
         PeerRole role;
 
@@ -67,8 +67,8 @@ public final class PkiCommand {
     }
 
     @Command(name = "init", description = "Create a certificate authority.")
-    int init(@Mixin Authority authority) throws IOException {
-        ClusterAuthority.create(authority.dir, Clock.systemUTC());
+    int init(@Mixin AuthorityOptions authority) throws IOException {
+        CertificateAuthority.create(authority.dir, Clock.systemUTC());
         out().println(
                         "created a CA in " + authority.dir + "; store " + authority.dir.resolve("ca.key") + " safely");
         return 0;
@@ -76,16 +76,16 @@ public final class PkiCommand {
 
     @Command(name = "issue", description = "Issue a certificate to a process of the cluster.")
     int issue(
-            @Mixin Authority authority,
-            @Mixin Holder holder,
+            @Mixin AuthorityOptions authority,
+            @Mixin IdentityOptions holder,
             @Option(
                             names = "--host",
                             paramLabel = "HOST",
                             description = "DNS name or IP address of the process. May be repeated.")
                     @Nullable List<String> hosts)
             throws IOException {
-        List<String> named = hosts == null ? new ArrayList<>() : hosts;
-        TlsFiles files = authority.open().issue(holder.identity(), named);
+        List<String> hostNames = hosts == null ? new ArrayList<>() : hosts;
+        TlsFiles files = authority.open().issue(holder.identity(), hostNames);
         out().println("issued " + files.certificate() + " and " + files.key());
         return 0;
     }
@@ -95,7 +95,7 @@ public final class PkiCommand {
             description =
                     "Reissue certificates with new keys into the same files. Running processes reload them automatically.")
     int renew(
-            @Mixin Authority authority,
+            @Mixin AuthorityOptions authority,
             @Option(names = "--role", description = "Process role: ${COMPLETION-CANDIDATES}. Requires --name.")
                     @Nullable PeerRole role,
             @Option(names = "--name", description = "Process name. Requires --role.") @Nullable String name,
@@ -107,12 +107,12 @@ public final class PkiCommand {
                                     "Without --name, renew all certificates that expire within this many days (default: ${DEFAULT-VALUE}).")
                     int withinDays)
             throws IOException {
-        ClusterAuthority opened = authority.open();
+        CertificateAuthority opened = authority.open();
         List<PeerIdentity> holders;
         if (role != null && name != null) {
             holders = List.of(identityOf(role, name));
         } else if (role == null && name == null) {
-            holders = runningOut(opened, Duration.ofDays(withinDays));
+            holders = expiring(opened, Duration.ofDays(withinDays));
         } else {
             throw new OperatorException("--role and --name must be used together");
         }
@@ -125,14 +125,14 @@ public final class PkiCommand {
         return 0;
     }
 
-    private static List<PeerIdentity> runningOut(ClusterAuthority authority, Duration within)
+    private static List<PeerIdentity> expiring(CertificateAuthority authority, Duration within)
             throws IOException {
         Map<PeerIdentity, IssuedCertificate> newest = new LinkedHashMap<>();
-        authority.issued().forEach(each -> newest.put(each.holder(), each));
+        authority.issued().forEach(each -> newest.put(each.subject(), each));
         Instant limit = Instant.now().plus(within);
         return newest.values().stream()
                 .filter(each -> !each.revoked() && each.notAfter().isBefore(limit))
-                .map(IssuedCertificate::holder)
+                .map(IssuedCertificate::subject)
                 .toList();
     }
 
@@ -140,7 +140,7 @@ public final class PkiCommand {
             name = "revoke",
             description =
                     "Revoke all certificates of a process. Every machine that has the new ca.crl next to ca.crt rejects new connections from the process and closes existing ones.")
-    int revoke(@Mixin Authority authority, @Mixin Holder holder) throws IOException {
+    int revoke(@Mixin AuthorityOptions authority, @Mixin IdentityOptions holder) throws IOException {
         int count = authority.open().revoke(holder.identity());
         out().println(
                         "revoked %d of %s; copy %s to every machine, next to ca.crt".formatted(count, holder.identity(), authority.dir.resolve("ca.crl")));
@@ -149,7 +149,7 @@ public final class PkiCommand {
 
     @Command(name = "list", description = "List issued certificates: state, expiry, serial number and subject.")
     int list(
-            @Mixin Authority authority,
+            @Mixin AuthorityOptions authority,
             @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws IOException {
         Instant now = Instant.now();
@@ -177,7 +177,7 @@ public final class PkiCommand {
                     state,
                     issued.notAfter(),
                     issued.serial().toString(16),
-                    issued.holder().toString());
+                    issued.subject().toString());
         }
 
         String text() {

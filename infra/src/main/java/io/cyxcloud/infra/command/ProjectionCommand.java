@@ -6,7 +6,7 @@ import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.roles.ProjectionRole;
 import io.cyxcloud.infra.roles.RoleKind;
 import io.cyxcloud.infra.status.EventJson;
-import io.cyxcloud.placement.projection.Lag;
+import io.cyxcloud.placement.projection.ProjectionLag;
 import io.cyxcloud.placement.projection.Projection;
 import io.cyxcloud.placement.projection.ProjectionConfig;
 import io.cyxcloud.placement.projection.ProjectionException;
@@ -43,10 +43,10 @@ public final class ProjectionCommand implements Callable<Integer> {
             @Mixin BrokerOptions broker,
             @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws InterruptedException {
-        CyxConfig config = broker.awaitedCluster("projection");
-        ProjectionConfig tables = ProjectionRole.translated(config.projection());
+        CyxConfig config = broker.awaitCluster("projection");
+        ProjectionConfig tables = ProjectionRole.projectionConfig(config.projection());
         PrintWriter out = spec.commandLine().getOut();
-        for (Lag lag : explained(() -> Lag.of(tables, BrokerLink.access(config.kafka())))) {
+        for (ProjectionLag lag : withOperatorErrors(() -> ProjectionLag.of(tables, BrokerLink.access(config.kafka())))) {
             String topic = lag.topic().name();
             if (json) {
                 out.println(EventJson.render(new TopicLag(topic, lag.behind())));
@@ -70,9 +70,9 @@ public final class ProjectionCommand implements Callable<Integer> {
             footer = "A running projection refills the tables automatically.")
     int reset(@Mixin BrokerOptions broker) throws InterruptedException {
         ProjectionConfig tables =
-                ProjectionRole.translated(broker.awaitedCluster("projection").projection());
+                ProjectionRole.projectionConfig(broker.awaitCluster("projection").projection());
         var _ =
-                explained(() -> {
+                withOperatorErrors(() -> {
                     Projection.reset(tables);
                     return tables;
                 });
@@ -82,7 +82,7 @@ public final class ProjectionCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static <T> T explained(Supplier<T> work) {
+    private static <T> T withOperatorErrors(Supplier<T> work) {
         try {
             return work.get();
         } catch (ProjectionException e) {

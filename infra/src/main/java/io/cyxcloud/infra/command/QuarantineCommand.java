@@ -75,7 +75,7 @@ public final class QuarantineCommand {
             @Option(names = "--json", description = "Print one JSON object per line.") boolean json,
             @Mixin BrokerOptions broker)
             throws InterruptedException {
-        KafkaAccess kafka = BrokerLink.access(broker.awaited("quarantine"));
+        KafkaAccess kafka = BrokerLink.access(broker.awaitKafka("quarantine"));
         // Two passes, so that memory does not grow with the number of records.
         try (QuarantineLog totals = new QuarantineLog(kafka);
                 QuarantineLog runs = new QuarantineLog(kafka)) {
@@ -119,7 +119,7 @@ public final class QuarantineCommand {
         TopicPartition partition =
                 new TopicPartition(parts.group(1), Integer.parseInt(parts.group(2)));
         long offset = Long.parseLong(parts.group(3));
-        KafkaAccess kafka = BrokerLink.access(broker.awaited("quarantine"));
+        KafkaAccess kafka = BrokerLink.access(broker.awaitKafka("quarantine"));
         String reason =
                 reason(kafka, partition, offset)
                         .orElseThrow(() ->
@@ -154,9 +154,9 @@ public final class QuarantineCommand {
             name = "ack",
             description = "Acknowledge all quarantined records, which clears the alert.")
     int acknowledge(@Mixin BrokerOptions broker) throws InterruptedException {
-        KafkaAccess kafka = BrokerLink.access(broker.awaited("quarantine"));
+        KafkaAccess kafka = BrokerLink.access(broker.awaitKafka("quarantine"));
         try (QuarantineLog quarantine = new QuarantineLog(kafka);
-                EventLog log = new EventLog(kafka, "cyxcloud-quarantine", EventLog.Limits.PROMPT)) {
+                EventLog log = new EventLog(kafka, "cyxcloud-quarantine", EventLog.Limits.LOW_LATENCY)) {
             Quarantine state = quarantine.read();
             long count = state.recordCount() - state.acknowledgedCount();
             if (count > 0) {

@@ -19,12 +19,12 @@ final class QuotaOptions {
             description = "Maximum number of objects, counting every version. 0 means unlimited.")
     private @Nullable Long objects;
 
-    Quota of(Quota now) {
+    Quota applyTo(Quota current) {
         try {
             return new Quota(
-                    size == null ? now.sizeBytesMax() : ByteSize.parse(size).bytes(),
-                    objects == null ? now.objectCountMax() : objects,
-                    now.bucketCountMax());
+                    size == null ? current.sizeBytesMax() : ByteSize.parse(size).bytes(),
+                    objects == null ? current.objectCountMax() : objects,
+                    current.bucketCountMax());
         } catch (IllegalArgumentException e) {
             throw new OperatorException("quota: " + e.getMessage(), e);
         }

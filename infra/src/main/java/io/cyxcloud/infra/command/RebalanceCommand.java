@@ -13,8 +13,8 @@ import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.status.EventJson;
 import io.cyxcloud.placement.client.ClusterView;
 import io.cyxcloud.repair.core.balance.ClusterBalance;
-import io.cyxcloud.repair.core.pace.ForegroundPace;
-import io.cyxcloud.repair.core.pace.PaceLimits;
+import io.cyxcloud.repair.core.pace.ReadLatencyThrottler;
+import io.cyxcloud.repair.core.pace.ThrottleLimits;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.HashMap;
@@ -37,7 +37,7 @@ public final class RebalanceCommand {
     /**
  * The same window that repair processes read at startup: 200,000 records for 1,000 nodes.
  */
-    private static final Duration HEARTBEATS = Duration.ofMinutes(3);
+    private static final Duration HEARTBEAT_WINDOW = Duration.ofMinutes(3);
 
     @Spec private CommandSpec spec;
 
@@ -46,14 +46,14 @@ public final class RebalanceCommand {
             description = "Stop scheduling shard moves until 'resume'.",
             footer = "Moves that are in flight complete. Repairs and drains continue.")
     int pause(@Mixin NodeOptions options) throws InterruptedException {
-        options.done(new PauseRebalance(NodeOptions.commandId(), System.currentTimeMillis()));
+        options.execute(new PauseRebalance(NodeOptions.commandId(), System.currentTimeMillis()));
         print("rebalancing is paused\n");
         return 0;
     }
 
     @Command(name = "resume", description = "Resume rebalancing.")
     int resume(@Mixin NodeOptions options) throws InterruptedException {
-        options.done(new ResumeRebalance(NodeOptions.commandId(), System.currentTimeMillis()));
+        options.execute(new ResumeRebalance(NodeOptions.commandId(), System.currentTimeMillis()));
         print("rebalancing is active\n");
         return 0;
     }
@@ -68,20 +68,20 @@ public final class RebalanceCommand {
             throws InterruptedException {
         CyxConfig config = options.config();
         KafkaAccess kafka = BrokerLink.access(config.kafka());
-        ForegroundPace pace =
-                new ForegroundPace(PaceLimits.of(config.repair().throttleFloorPercent() / 100.0));
+        ReadLatencyThrottler throttle =
+                new ReadLatencyThrottler(ThrottleLimits.of(config.repair().throttleFloorPercent() / 100.0));
         Map<NodeId, Long> usedBytes = new HashMap<>();
-        EventFeed beats =
+        EventFeed heartbeats =
                 new EventFeed(
                         kafka,
                         Map.of(
                                 Topics.HEARTBEATS,
-                                System.currentTimeMillis() - HEARTBEATS.toMillis()));
+                                System.currentTimeMillis() - HEARTBEAT_WINDOW.toMillis()));
         try (ClusterView view = new ClusterView(kafka)) {
-            beats.drain(entry -> {
-                if (entry.value() instanceof Heartbeat beat) {
-                    usedBytes.put(beat.node(), beat.keptBytes());
-                    pace.heard(beat, entry.timestampMs());
+            heartbeats.drain(entry -> {
+                if (entry.value() instanceof Heartbeat heartbeat) {
+                    usedBytes.put(heartbeat.node(), heartbeat.retainedBytes());
+                    throttle.onHeartbeat(heartbeat, entry.timestampMs());
                 }
             });
             ClusterMap map = view.map();
@@ -89,22 +89,22 @@ public final class RebalanceCommand {
             ClusterBalance balance = ClusterBalance.of(map, usedBytes);
             print(
                     json
-                            ? json(isPaused, balance, pace) + "\n"
-                            : report(isPaused, balance) + report(pace));
+                            ? json(isPaused, balance, throttle) + "\n"
+                            : report(isPaused, balance) + report(throttle));
         } finally {
-            beats.closeIdle();
+            heartbeats.closeIdle();
         }
         return 0;
     }
 
-    static String json(boolean isPaused, ClusterBalance balance, ForegroundPace pace) {
+    static String json(boolean isPaused, ClusterBalance balance, ReadLatencyThrottler throttle) {
         return EventJson.render(
                         new Balance(
                                 isPaused,
-                                balance.clusterShare(),
+                                balance.clusterUtilization(),
                                 balance.skew(),
-                                balance.shares(),
-                                pace.pace().ofCluster()))
+                                balance.utilizations(),
+                                throttle.throttle().ofCluster()))
                 .toString();
     }
 
@@ -125,13 +125,13 @@ public final class RebalanceCommand {
     /**
  * Formats the throttle as derived from the last few minutes. Repair processes have a longer history.
  */
-    static String report(ForegroundPace pace) {
+    static String report(ReadLatencyThrottler throttle) {
         String reads =
-                pace.nowUs() == 0
+                throttle.latencyUs() == 0
                         ? "no gateway reads"
-                        : "gateway read latency is %.1f ms at a node".formatted(pace.nowUs() / 1_000) + (Double.isInfinite(pace.quietUs()) ? "" : ", baseline %.1f ms".formatted(pace.quietUs() / 1_000));
+                        : "gateway read latency is %.1f ms at a node".formatted(throttle.latencyUs() / 1_000) + (Double.isInfinite(throttle.baselineUs()) ? "" : ", baseline %.1f ms".formatted(throttle.baselineUs() / 1_000));
         return "repair and balancing may use %.0f %% of their budgets: %s%n"
-                .formatted(100 * pace.pace().ofCluster(), reads);
+                .formatted(100 * throttle.throttle().ofCluster(), reads);
     }
 
     /**
@@ -140,15 +140,15 @@ public final class RebalanceCommand {
     static String report(boolean isPaused, ClusterBalance balance) {
         StringBuilder text = new StringBuilder();
         text.append(
-                "rebalancing %s; the nodes use %.1f %% of their capacity and differ by up to %.1f %%\n".formatted(isPaused ? "is paused" : "is active", 100 * balance.clusterShare(), 100 * balance.skew()));
-        balance.shares()
+                "rebalancing %s; the nodes use %.1f %% of their capacity and differ by up to %.1f %%\n".formatted(isPaused ? "is paused" : "is active", 100 * balance.clusterUtilization(), 100 * balance.skew()));
+        balance.utilizations()
                 .forEach((node, share) ->
                         text.append(
                                 "%-20s %5.1f %%  %+5.1f\n"
                                         .formatted(
                                                 node,
                                                 100 * share,
-                                                100 * (share - balance.clusterShare()))));
+                                                100 * (share - balance.clusterUtilization()))));
         return text.toString();
     }
 

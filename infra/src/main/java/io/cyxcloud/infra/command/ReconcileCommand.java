@@ -88,7 +88,7 @@ public final class ReconcileCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        CyxConfig.Kafka kafka = broker.awaitedBroker("log").kafka();
+        CyxConfig.Kafka kafka = broker.awaitBroker("log").kafka();
         try (LogReconciliation reconciliation = new LogReconciliation(kafka, this::progress)) {
             if (dryRun) {
                 PrintWriter out = spec.commandLine().getOut();
@@ -96,7 +96,7 @@ public final class ReconcileCommand implements Callable<Integer> {
                 out.flush();
                 progress("%,d lost changes found".formatted(count));
             } else {
-                Terminal.tell(spec, json, reconcile(kafka, reconciliation));
+                Terminal.printResult(spec, json, reconcile(kafka, reconciliation));
             }
             return 0;
         } catch (LogUnavailableException | KafkaException e) {
@@ -117,7 +117,7 @@ public final class ReconcileCommand implements Callable<Integer> {
             progress("detected: " + state.finding());
         }
         if (!yes
-                && !Terminal.confirms(
+                && !Terminal.confirm(
                         "S3 requests fail during the rebuild. Rebuild all metadata")) {
             throw new OperatorException("nothing was changed");
         }

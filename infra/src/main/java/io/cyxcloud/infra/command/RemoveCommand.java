@@ -1,8 +1,8 @@
 package io.cyxcloud.infra.command;
 
 import io.cyxcloud.infra.OperatorException;
-import io.cyxcloud.infra.transfer.Place;
-import io.cyxcloud.infra.transfer.Place.Remote;
+import io.cyxcloud.infra.transfer.TransferLocation;
+import io.cyxcloud.infra.transfer.TransferLocation.Remote;
 import io.cyxcloud.infra.transfer.S3Endpoint;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class RemoveCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "LOCATION", description = "s3://BUCKET/KEY.")
-    private String place;
+    private String location;
 
     @Option(
             names = {"-r", "--recursive"},
@@ -43,10 +43,10 @@ public final class RemoveCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Remote remote = Place.remote(place);
+        Remote remote = TransferLocation.remote(location);
         try (S3Endpoint endpoint = options.open()) {
-            long deleted = recursive ? tree(endpoint, remote) : one(endpoint, remote);
-            Terminal.tell(spec, json, new Done(deleted));
+            long deleted = recursive ? deletePrefix(endpoint, remote) : deleteObject(endpoint, remote);
+            Terminal.printResult(spec, json, new Done(deleted));
         }
         return 0;
     }
@@ -58,7 +58,7 @@ public final class RemoveCommand implements Callable<Integer> {
         }
     }
 
-    private static long one(S3Endpoint endpoint, Remote object) {
+    private static long deleteObject(S3Endpoint endpoint, Remote object) {
         if (object.key().isEmpty()) {
             throw new OperatorException(object + " is a bucket: use -r to delete all of its objects");
         }
@@ -67,14 +67,14 @@ public final class RemoveCommand implements Callable<Integer> {
         return 1;
     }
 
-    private static long tree(S3Endpoint endpoint, Remote prefix) {
+    private static long deletePrefix(S3Endpoint endpoint, Remote prefix) {
         List<String> keys = new ArrayList<>();
         long[] deleted = {0};
         endpoint.list(
                 prefix,
                 item -> {
                     keys.add(item.name());
-                    if (keys.size() == S3Endpoint.DELETED_AT_ONCE) {
+                    if (keys.size() == S3Endpoint.DELETE_BATCH_MAX) {
                         endpoint.delete(prefix.bucket(), keys);
                         deleted[0] += keys.size();
                         keys.clear();

@@ -59,10 +59,10 @@ public final class ReplayCommand implements Callable<Integer> {
                 toDigests ? DigestReport.parse(Files.readString(Path.of(to))) : List.of();
         ReplayEnd end =
                 toDigests
-                        ? new ReplayEnd.Behind(
+                        ? new ReplayEnd.AfterPositions(
                                 live.stream().flatMap(d -> d.positions().stream()).toList())
-                        : to == null ? new ReplayEnd.Now() : new ReplayEnd.At(Moment.parseMs(to));
-        CyxConfig config = broker.awaitedCluster("replay");
+                        : to == null ? new ReplayEnd.Now() : new ReplayEnd.At(TimestampArgument.parseMs(to));
+        CyxConfig config = broker.awaitCluster("replay");
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
         Replay replay =
@@ -98,7 +98,7 @@ public final class ReplayCommand implements Callable<Integer> {
                 progress.table().name().toLowerCase(Locale.ROOT),
                 progress.recordCount(),
                 progress.recordsPerSecond(),
-                progress.offsetsLeft());
+                progress.offsetsRemaining());
         err.flush();
     }
 }

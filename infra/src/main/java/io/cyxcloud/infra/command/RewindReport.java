@@ -2,10 +2,10 @@ package io.cyxcloud.infra.command;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.cyxcloud.placement.client.BucketRewind;
-import io.cyxcloud.placement.client.BucketRewind.Outcome;
-import io.cyxcloud.placement.client.BucketRewind.Step;
-import io.cyxcloud.placement.core.rewind.Change;
+import io.cyxcloud.placement.client.PointInTimeRestore;
+import io.cyxcloud.placement.client.PointInTimeRestore.Outcome;
+import io.cyxcloud.placement.client.PointInTimeRestore.Step;
+import io.cyxcloud.placement.core.rewind.KeyChange;
 import java.io.PrintWriter;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
 /**
  * Prints the output of a point-in-time restore as text or JSON: one line per change, progress once per second, and a summary. Not thread-safe.
  */
-final class RewindReport implements BucketRewind.Progress {
+final class RewindReport implements PointInTimeRestore.Progress {
     private static final long PROGRESS_EVERY_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final PrintWriter out;
@@ -25,7 +25,7 @@ final class RewindReport implements BucketRewind.Progress {
     private final LongSupplier nowNs;
     private final Map<Outcome, Long> counts = new EnumMap<>(Outcome.class);
     private long lookedAt;
-    private long saidNs;
+    private long lastProgressNs;
 
     /**
  * Creates a report.
@@ -36,7 +36,7 @@ final class RewindReport implements BucketRewind.Progress {
         this.err = err;
         this.json = json;
         this.nowNs = nowNs;
-        this.saidNs = nowNs.getAsLong();
+        this.lastProgressNs = nowNs.getAsLong();
     }
 
     @Override
@@ -55,21 +55,21 @@ final class RewindReport implements BucketRewind.Progress {
         } else {
             out.println(
                     step.outcome() == Outcome.PLANNED || step.outcome() == Outcome.MADE
-                            ? action + " " + shown(step.change().key())
+                            ? action + " " + escape(step.change().key())
                             : "NOT "
                                     + action
                                     + " "
-                                    + shown(step.change().key())
+                                    + escape(step.change().key())
                                     + ": "
                                     + step.detail());
         }
     }
 
     @Override
-    public void lookedAt(long keyCount) {
+    public void keysScanned(long keyCount) {
         lookedAt = keyCount;
-        if (nowNs.getAsLong() - saidNs >= PROGRESS_EVERY_NS) {
-            saidNs = nowNs.getAsLong();
+        if (nowNs.getAsLong() - lastProgressNs >= PROGRESS_EVERY_NS) {
+            lastProgressNs = nowNs.getAsLong();
             err.printf(
                     Locale.ROOT,
                     "%,d keys scanned, %,d changes%n",
@@ -79,7 +79,7 @@ final class RewindReport implements BucketRewind.Progress {
         }
     }
 
-    void end() {
+    void printSummary() {
         if (json) {
             ObjectNode line = JsonNodeFactory.instance.objectNode();
             line.put("keys", lookedAt);
@@ -103,7 +103,7 @@ final class RewindReport implements BucketRewind.Progress {
     /**
  * Returns whether no change was skipped.
  */
-    boolean isWhole() {
+    boolean isComplete() {
         return count(Outcome.OVERTAKEN) + count(Outcome.IMPOSSIBLE) == 0;
     }
 
@@ -114,30 +114,30 @@ final class RewindReport implements BucketRewind.Progress {
     /**
  * Escapes control characters so that a key always occupies one line.
  */
-    private static String shown(String key) {
-        StringBuilder shown = new StringBuilder(key.length());
+    private static String escape(String key) {
+        StringBuilder escape = new StringBuilder(key.length());
         key.codePoints()
                 .forEach(point -> {
                     if (point == '\\') {
-                        shown.append("\\\\");
+                        escape.append("\\\\");
                     } else if (Character.isISOControl(point)) {
-                        shown.append("\\u%04x".formatted(point));
+                        escape.append("\\u%04x".formatted(point));
                     } else {
-                        shown.appendCodePoint(point);
+                        escape.appendCodePoint(point);
                     }
                 });
-        return shown.toString();
+        return escape.toString();
     }
 
     private static String name(Outcome outcome) {
         return outcome.name().toLowerCase(Locale.ROOT);
     }
 
-    private static String action(Change change) {
+    private static String action(KeyChange change) {
         return switch (change) {
-            case Change.Gone _ -> "restore";
-            case Change.Written _ -> "replace";
-            case Change.Added _ -> "delete";
+            case KeyChange.Deleted _ -> "restore";
+            case KeyChange.Overwritten _ -> "replace";
+            case KeyChange.Added _ -> "delete";
         };
     }
 }

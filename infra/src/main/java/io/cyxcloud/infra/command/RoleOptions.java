@@ -4,7 +4,7 @@ import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.process.ChildProcess;
 import io.cyxcloud.infra.process.LogSetup;
-import io.cyxcloud.infra.process.Stop;
+import io.cyxcloud.infra.process.ShutdownSignal;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -18,8 +18,8 @@ final class RoleOptions {
     /**
  * Starts a role. Closing the returned object stops it. If the role stops on its own, it passes the reason to the callback.
  */
-    interface Start {
-        AutoCloseable start(CyxConfig config, Consumer<String> ended) throws Exception;
+    interface RoleStarter {
+        AutoCloseable start(CyxConfig config, Consumer<String> onFailure) throws Exception;
     }
 
     @Mixin private ConfigOptions config = new ConfigOptions();
@@ -36,20 +36,20 @@ final class RoleOptions {
     /**
  * Runs the role until the process receives a stop request.
  */
-    int run(Start start) throws Exception {
+    int run(RoleStarter start) throws Exception {
         if (logFile == null) {
             LogSetup.toConsole();
         } else {
             LogSetup.toFile(logFile);
         }
         CyxConfig loaded = config.loader().load();
-        Stop stop = Stop.install(child);
+        ShutdownSignal stop = ShutdownSignal.install(child);
         AutoCloseable role;
         try {
             role = start.start(loaded, stop::fail);
         } catch (Exception e) {
-            stop.started();
-            if (stop.isAsked()) {
+            stop.startupFinished();
+            if (stop.isRequested()) {
                 return 0;
             }
             throw e;

@@ -2,12 +2,12 @@ package io.cyxcloud.infra.command;
 
 import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.salvage.EndpointTarget;
-import io.cyxcloud.infra.salvage.FolderTarget;
+import io.cyxcloud.infra.salvage.DirectoryTarget;
 import io.cyxcloud.infra.salvage.Salvage;
-import io.cyxcloud.infra.salvage.Salvage.Wanted;
+import io.cyxcloud.infra.salvage.Salvage.Selection;
 import io.cyxcloud.infra.salvage.SalvageReport;
 import io.cyxcloud.infra.status.EventJson;
-import io.cyxcloud.infra.transfer.Place;
+import io.cyxcloud.infra.transfer.TransferLocation;
 import io.cyxcloud.ingest.IngestException;
 import io.cyxcloud.ingest.seal.FileKeyProvider;
 import io.cyxcloud.ingest.seal.KeyRing;
@@ -44,7 +44,7 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class SalvageCommand implements Callable<Integer> {
     @Parameters(paramLabel = "DIR", arity = "1..*", description = "Node data directories, or their parent directories.")
-    private List<Path> folders;
+    private List<Path> directories;
 
     @Option(
             names = "--to",
@@ -84,21 +84,21 @@ public final class SalvageCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         PrintWriter err = spec.commandLine().getErr();
-        try (Salvage salvage = new Salvage(folders, keys(), err::println)) {
+        try (Salvage salvage = new Salvage(directories, keys(), err::println)) {
             SalvageReport report = run(salvage);
             PrintWriter out = spec.commandLine().getOut();
             out.println(json ? EventJson.render(report).toString() : text(report));
             out.flush();
-            return report.isWhole() ? 0 : 1;
+            return report.isComplete() ? 0 : 1;
         }
     }
 
     private SalvageReport run(Salvage salvage) throws IOException {
-        if (!to.equals(Place.BUCKET)) {
-            return salvage.run(new Wanted(buckets, false), new FolderTarget(Path.of(to)));
+        if (!to.equals(TransferLocation.S3_SCHEME)) {
+            return salvage.run(new Selection(buckets, false), new DirectoryTarget(Path.of(to)));
         }
         try (EndpointTarget target = new EndpointTarget(endpoint.open(), versions)) {
-            return salvage.run(new Wanted(buckets, versions), target);
+            return salvage.run(new Selection(buckets, versions), target);
         }
     }
 

@@ -15,8 +15,8 @@ import io.cyxcloud.infra.settlement.core.Tariff;
 import io.cyxcloud.infra.settlement.solana.HttpRpc;
 import io.cyxcloud.infra.settlement.solana.SolanaLedger;
 import io.cyxcloud.infra.status.EventJson;
-import io.cyxcloud.infra.usage.Statements;
-import io.cyxcloud.infra.usage.core.Statement;
+import io.cyxcloud.infra.usage.UsageStatements;
+import io.cyxcloud.infra.usage.core.UsageStatement;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.math.BigDecimal;
@@ -58,13 +58,13 @@ import software.sava.core.accounts.Signer;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class SettleCommand implements Callable<Integer> {
-    private static final String NOBODY = "-";
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+    private static final String NO_WALLET = "-";
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     /**
  * Options that are required to make payments.
  */
-    private static final class Payment {
+    private static final class PaymentOptions {
         @Option(
                 names = "--rpc",
                 required = true,
@@ -108,7 +108,7 @@ public final class SettleCommand implements Callable<Integer> {
     private boolean json;
 
     @ArgGroup(exclusive = false)
-    private @Nullable Payment payment;
+    private @Nullable PaymentOptions payment;
 
     @Mixin private BrokerOptions broker = new BrokerOptions();
 
@@ -116,40 +116,40 @@ public final class SettleCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException, IOException {
-        Day of = UsageCommand.day(day);
-        KafkaAccess kafka = BrokerLink.access(broker.awaited("settle"));
-        Statement statement =
-                new Statements(kafka)
-                        .read(of::equals).statements().stream()
+        Day settledDay = UsageCommand.day(day);
+        KafkaAccess kafka = BrokerLink.access(broker.awaitKafka("settle"));
+        UsageStatement statement =
+                new UsageStatements(kafka)
+                        .read(settledDay::equals).statements().stream()
                                 .findFirst()
                                 .orElseThrow(() ->
                                         new OperatorException(
-                                                of + " is not closed: run 'cyxcloud usage close'"));
+                                                settledDay + " is not closed: run 'cyxcloud usage close'"));
         PayoutPlanned proposed =
                 new PayoutPlanned(
-                        of,
+                        settledDay,
                         new Tariff(gibHour, gibOut)
                                 .batches(statement, wallets(statement), SolanaLedger.TRANSFERS_MAX),
                         System.currentTimeMillis());
         try (SettlementLog log = new SettlementLog(kafka)) {
-            show(payment == null ? look(log, proposed) : pay(log, proposed, payment));
+            show(payment == null ? preview(log, proposed) : pay(log, proposed, payment));
         }
         return 0;
     }
 
-    private static Payout look(SettlementLog log, PayoutPlanned proposed) {
+    private static Payout preview(SettlementLog log, PayoutPlanned proposed) {
         Payout payout = new Payout(proposed.day());
         log.read(payout::apply);
         payout.apply(proposed); // No effect if the log already has a plan.
         return payout;
     }
 
-    private static Payout pay(SettlementLog log, PayoutPlanned proposed, Payment payment)
+    private static Payout pay(SettlementLog log, PayoutPlanned proposed, PaymentOptions payment)
             throws InterruptedException, IOException {
         Signer payer = payer(payment.key);
         try (HttpRpc rpc = new HttpRpc(payment.rpc)) {
             return new Settlement(
-                            log, new SolanaLedger(rpc, payer, LOOK_EVERY), InstantSource.system())
+                            log, new SolanaLedger(rpc, payer, POLL_INTERVAL), InstantSource.system())
                     .pay(proposed);
         }
     }
@@ -171,7 +171,7 @@ public final class SettleCommand implements Callable<Integer> {
     /**
  * Reads the wallets file and checks that it covers every node in the statement.
  */
-    private Map<String, String> wallets(Statement statement) throws IOException {
+    private Map<String, String> wallets(UsageStatement statement) throws IOException {
         Map<String, String> known = new HashMap<>();
         for (String line : Files.readAllLines(wallets)) {
             if (line.isBlank()) {
@@ -182,7 +182,7 @@ public final class SettleCommand implements Callable<Integer> {
                 throw new OperatorException(
                         wallets + ": '" + line + "': expected a node and its operator's address");
             }
-            known.put(words[0], words[1].equals(NOBODY) ? NOBODY : address(words[1]));
+            known.put(words[0], words[1].equals(NO_WALLET) ? NO_WALLET : address(words[1]));
         }
         List<String> unknown =
                 statement.lines().stream()
@@ -195,7 +195,7 @@ public final class SettleCommand implements Callable<Integer> {
             throw new OperatorException(
                     wallets + " has no wallet for " + String.join(", ", unknown));
         }
-        known.values().removeIf(NOBODY::equals);
+        known.values().removeIf(NO_WALLET::equals);
         return known;
     }
 
@@ -213,16 +213,16 @@ public final class SettleCommand implements Callable<Integer> {
     /**
  * The amount due to one wallet. The payment is null until it has been made.
  */
-    private record Share(String wallet, long lamports, @Nullable String payment) {}
+    private record WalletPayout(String wallet, long lamports, @Nullable String payment) {}
 
     private void show(Payout payout) {
         PrintWriter out = spec.commandLine().getOut();
-        List<Share> shares = new ArrayList<>();
+        List<WalletPayout> shares = new ArrayList<>();
         List<List<Transfer>> batches = payout.plan().orElseThrow().batches();
         for (int batch = 0; batch < batches.size(); batch++) {
             String payment = payout.settled().get(batch);
             for (Transfer transfer : batches.get(batch)) {
-                shares.add(new Share(transfer.wallet(), transfer.amount(), payment));
+                shares.add(new WalletPayout(transfer.wallet(), transfer.amount(), payment));
             }
         }
         if (json) {
@@ -235,7 +235,7 @@ public final class SettleCommand implements Callable<Integer> {
         out.flush();
     }
 
-    private static String text(Share share) {
+    private static String text(WalletPayout share) {
         return String.format(
                 Locale.ROOT,
                 "%-44s %,18d lamports  %s",

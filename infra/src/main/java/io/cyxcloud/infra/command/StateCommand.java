@@ -42,13 +42,13 @@ public final class StateCommand {
             @Mixin BrokerOptions broker,
             @Option(names = "--json", description = "Print each partition's digest as JSON.") boolean json)
             throws InterruptedException {
-        CyxConfig config = broker.awaitedCluster("state");
+        CyxConfig config = broker.awaitCluster("state");
         List<PartitionDigest> digests = new ArrayList<>();
         try (BrokerLink link = new BrokerLink(config.kafka());
                 StateDigests state = ProcessContext.stateDigests(config, DEADLINE)) {
             Map<Topic<?>, Integer> counts = link.partitionCounts();
             for (MetadataTable table : MetadataTable.values()) {
-                int count = counts.getOrDefault(numberedBy(table), 0);
+                int count = counts.getOrDefault(sourceTopic(table), 0);
                 for (int partition = 0; partition < count; partition++) {
                     digests.add(state.digest(table, partition));
                 }
@@ -63,7 +63,7 @@ public final class StateCommand {
         return 0;
     }
 
-    private static Topic<?> numberedBy(MetadataTable table) {
+    private static Topic<?> sourceTopic(MetadataTable table) {
         return switch (table) {
             case BUCKETS -> Topics.BUCKET_COMMANDS;
             case OBJECTS -> Topics.OBJECT_COMMANDS;

@@ -2,10 +2,10 @@ package io.cyxcloud.infra.command;
 
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.infra.OperatorException;
-import io.cyxcloud.infra.status.ClusterWatch;
+import io.cyxcloud.infra.status.ClusterStatusReader;
 import io.cyxcloud.infra.status.StatusJson;
 import io.cyxcloud.infra.status.core.ClusterStatus;
-import io.cyxcloud.infra.status.core.Verdict;
+import io.cyxcloud.infra.status.core.HealthVerdict;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -27,12 +27,12 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the field
 public final class StatusCommand implements Callable<Integer> {
-    private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
     /**
  * Enough time for two metadata instances to count ten million chunks.
  */
-    private static final Duration COUNTS_MAX = Duration.ofSeconds(60);
+    private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(60);
 
     private static final String CLEAR = "\033[H\033[2J";
 
@@ -48,18 +48,18 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        try (ClusterWatch cluster =
-                ClusterWatch.begin(broker.awaitedCluster("status"), COUNTS_MAX)) {
-            ClusterStatus status = cluster.look();
+        try (ClusterStatusReader cluster =
+                ClusterStatusReader.open(broker.awaitCluster("status"), COUNT_TIMEOUT)) {
+            ClusterStatus status = cluster.read();
             show(status);
             while (watch && !spec.commandLine().getOut().checkError()) {
-                Thread.sleep(BETWEEN_LOOKS);
-                status = cluster.look();
+                Thread.sleep(POLL_INTERVAL);
+                status = cluster.read();
                 show(status);
             }
             return status.verdict().state().exitStatus();
         } catch (OperatorException | LogUnavailableException e) {
-            Verdict verdict = Verdict.unreachable(String.valueOf(e.getMessage()));
+            HealthVerdict verdict = HealthVerdict.unreachable(String.valueOf(e.getMessage()));
             print(json ? StatusJson.of(verdict) + "\n" : StatusReport.text(verdict));
             return verdict.state().exitStatus();
         }

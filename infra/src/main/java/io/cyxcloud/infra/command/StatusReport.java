@@ -4,8 +4,8 @@ import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.infra.status.core.ClusterStatus;
 import io.cyxcloud.infra.status.core.NodeStatus;
-import io.cyxcloud.infra.status.core.Redundancy;
-import io.cyxcloud.infra.status.core.Verdict;
+import io.cyxcloud.infra.status.core.RedundancySummary;
+import io.cyxcloud.infra.status.core.HealthVerdict;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,7 +27,7 @@ final class StatusReport {
     static String text(ClusterStatus status) {
         StringBuilder out = new StringBuilder(text(status.verdict()));
         nodes(out, status.nodes());
-        Redundancy redundancy = status.redundancy();
+        RedundancySummary redundancy = status.redundancy();
         if (redundancy != null) {
             redundancy(out, redundancy);
         }
@@ -63,7 +63,7 @@ final class StatusReport {
         return out.toString();
     }
 
-    static String text(Verdict verdict) {
+    static String text(HealthVerdict verdict) {
         return verdict.state()
                 + (verdict.reasons().isEmpty() ? "" : ": " + String.join("; ", verdict.reasons()))
                 + "\n";
@@ -71,14 +71,14 @@ final class StatusReport {
 
     private static void nodes(StringBuilder out, List<NodeStatus> nodes) {
         Map<NodeHealth, Long> states = new TreeMap<>();
-        Map<String, int[]> places = new LinkedHashMap<>();
+        Map<String, int[]> datacenters = new LinkedHashMap<>();
         for (NodeStatus node : nodes) {
             NodeHealth health = node.info().health();
             states.merge(health, 1L, Long::sum);
-            int[] place =
-                    places.computeIfAbsent(node.info().location().datacenter(), _ -> new int[2]);
-            place[0] += health.answers() ? 1 : 0;
-            place[1]++;
+            int[] counts =
+                    datacenters.computeIfAbsent(node.info().location().datacenter(), _ -> new int[2]);
+            counts[0] += health.isResponsive() ? 1 : 0;
+            counts[1]++;
         }
         line(
                 out,
@@ -90,7 +90,7 @@ final class StatusReport {
                         states.entrySet().stream()
                                 .map(state -> state.getValue() + " " + lower(state.getKey()))
                                 .collect(Collectors.joining(", ")),
-                        places.entrySet().stream()
+                        datacenters.entrySet().stream()
                                 .map(p ->
                                         p.getKey() + " " + p.getValue()[0] + "/" + p.getValue()[1])
                                 .collect(Collectors.joining(", "))));
@@ -108,9 +108,9 @@ final class StatusReport {
                                         node.info().id(),
                                         lower(node.info().health()),
                                         node.info().location(),
-                                        node.complaint().isEmpty()
+                                        node.problem().isEmpty()
                                                 ? ""
-                                                : ": " + node.complaint())));
+                                                : ": " + node.problem())));
         if (unhealthy.size() > NODES_SHOWN_MAX) {
             line(
                     out,
@@ -121,7 +121,7 @@ final class StatusReport {
         }
     }
 
-    private static void redundancy(StringBuilder out, Redundancy redundancy) {
+    private static void redundancy(StringBuilder out, RedundancySummary redundancy) {
         line(
                 out,
                 "redundancy",
@@ -131,10 +131,10 @@ final class StatusReport {
                         redundancy.chunkCount(),
                         size(redundancy.dataBytes()),
                         redundancy.ageMs() / 1_000.0));
-        for (Redundancy.OfClass one : redundancy.classes()) {
-            long most = one.levels().stream().mapToLong(ChunkCount::chunkCount).max().orElse(1);
+        for (RedundancySummary.ClassLevels one : redundancy.classes()) {
+            long chunkCountMax = one.levels().stream().mapToLong(ChunkCount::chunkCount).max().orElse(1);
             for (ChunkCount level : one.levels()) {
-                int width = (int) Math.max(1, BAR_WIDTH * level.chunkCount() / most);
+                int width = (int) Math.max(1, BAR_WIDTH * level.chunkCount() / chunkCountMax);
                 line(
                         out,
                         "",
@@ -142,16 +142,16 @@ final class StatusReport {
                                 Locale.ROOT,
                                 "%-9s %2d of %2d %,12d  %-" + BAR_WIDTH + "s  %s",
                                 one.storageClass(),
-                                level.leftCount(),
+                                level.availableCount(),
                                 level.shardCount(),
                                 level.chunkCount(),
                                 "#".repeat(width),
-                                meaning(level)));
+                                describe(level)));
             }
         }
     }
 
-    private static String meaning(ChunkCount level) {
+    private static String describe(ChunkCount level) {
         if (level.settling()) {
             return "writes in flight";
         }
@@ -163,13 +163,13 @@ final class StatusReport {
     private static void capacity(StringBuilder out, ClusterStatus status) {
         String fullest =
                 status.nodes().stream()
-                        .max(Comparator.comparingDouble(NodeStatus::fill))
+                        .max(Comparator.comparingDouble(NodeStatus::usedFraction))
                         .map(node ->
                                 String.format(
                                         Locale.ROOT,
                                         "; the fullest node is %s with %.1f %%",
                                         node.info().id(),
-                                        100 * node.fill()))
+                                        100 * node.usedFraction()))
                         .orElse("");
         line(
                 out,
@@ -197,8 +197,8 @@ final class StatusReport {
         return unit == 0 ? bytes + " B" : String.format(Locale.ROOT, "%.1f %s", value, UNITS[unit]);
     }
 
-    private static void line(StringBuilder out, String about, String text) {
-        out.append((String.format(Locale.ROOT, "%-12s", about) + text).stripTrailing())
+    private static void line(StringBuilder out, String label, String text) {
+        out.append((String.format(Locale.ROOT, "%-12s", label) + text).stripTrailing())
                 .append('\n');
     }
 }

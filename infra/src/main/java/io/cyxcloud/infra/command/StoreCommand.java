@@ -6,8 +6,8 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.status.EventJson;
-import io.cyxcloud.shardstore.disk.StorageFolderException;
-import io.cyxcloud.shardstore.disk.StoreInspection;
+import io.cyxcloud.shardstore.disk.StorageDirectoryException;
+import io.cyxcloud.shardstore.disk.OfflineDiskInspector;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -34,8 +34,8 @@ public final class StoreCommand {
  * An operation on an opened data directory.
  */
     @FunctionalInterface
-    private interface Look {
-        int into(StoreInspection store, PrintWriter out) throws IOException;
+    private interface Inspection {
+        int run(OfflineDiskInspector store, PrintWriter out) throws IOException;
     }
 
     @Spec CommandSpec spec;
@@ -44,26 +44,26 @@ public final class StoreCommand {
             name = "check",
             description = "Check that the index matches the segments, and verify every shard.",
             footer = "Exit code: 0 if the store is intact, 1 otherwise.")
-    int check(@Parameters(paramLabel = "DIR", description = "The node's data directory.") Path folder)
+    int check(@Parameters(paramLabel = "DIR", description = "The node's data directory.") Path directory)
             throws IOException {
-        return look(
-                folder,
+        return inspect(
+                directory,
                 (store, out) -> {
-                    long wrong = store.check(out::println, line -> out.println("note: " + line));
-                    out.println(wrong == 0 ? folder + " is intact" : wrong + " problems found");
-                    return wrong == 0 ? 0 : 1;
+                    long problemCount = store.check(out::println, line -> out.println("note: " + line));
+                    out.println(problemCount == 0 ? directory + " is intact" : problemCount + " problems found");
+                    return problemCount == 0 ? 0 : 1;
                 });
     }
 
     @Command(name = "stats", description = "Count segments, shards and bytes.")
     int stats(
-            @Parameters(paramLabel = "DIR", description = "The node's data directory.") Path folder,
+            @Parameters(paramLabel = "DIR", description = "The node's data directory.") Path directory,
             @Option(names = "--json", description = "Print a JSON object.") boolean json)
             throws IOException {
-        return look(
-                folder,
+        return inspect(
+                directory,
                 (store, out) -> {
-                    StoreInspection.Stats stats = store.stats();
+                    OfflineDiskInspector.Stats stats = store.stats();
                     if (json) {
                         out.println(EventJson.render(stats));
                         return 0;
@@ -83,37 +83,37 @@ public final class StoreCommand {
             description = "Show a shard's location on disk and verify its bytes.",
             footer = "Exit code: 0 if the shard is intact, 1 if it is corrupt or missing.")
     int dump(
-            @Parameters(paramLabel = "DIR", description = "The node's data directory.") Path folder,
+            @Parameters(paramLabel = "DIR", description = "The node's data directory.") Path directory,
             @Parameters(paramLabel = "SHARD", description = "Shard id in the form STREAM/CHUNK/INDEX, as printed in events.")
                     String name,
             @Option(names = "--to", paramLabel = "FILE", description = "Also write the shard's bytes to this file.")
                     @Nullable Path file)
             throws IOException {
         ShardId shard = parse(name);
-        return look(
-                folder,
+        return inspect(
+                directory,
                 (store, out) -> {
-                    StoreInspection.Dump dump =
+                    OfflineDiskInspector.Dump dump =
                             store.dump(shard)
                                     .orElseThrow(() ->
-                                            new OperatorException(shard + " is not in " + folder));
+                                            new OperatorException(shard + " is not in " + directory));
                     out.println("location " + dump.place());
                     out.println("bytes    " + dump.sizeBytes());
                     out.println("BLAKE3   " + dump.blake3());
                     out.println("verdict  " + dump.verdict());
-                    boolean sound = dump.verdict().equals("intact");
-                    if (sound && file != null) {
+                    boolean intact = dump.verdict().equals("intact");
+                    if (intact && file != null) {
                         write(store.payload(shard), file);
                     }
-                    return sound ? 0 : 1;
+                    return intact ? 0 : 1;
                 });
     }
 
-    private int look(Path folder, Look look) throws IOException {
+    private int inspect(Path directory, Inspection inspection) throws IOException {
         PrintWriter out = spec.commandLine().getOut();
-        try (StoreInspection store = new StoreInspection(folder)) {
-            return look.into(store, out);
-        } catch (StorageFolderException | ShardException e) {
+        try (OfflineDiskInspector store = new OfflineDiskInspector(directory)) {
+            return inspection.run(store, out);
+        } catch (StorageDirectoryException | ShardException e) {
             throw new OperatorException(String.valueOf(e.getMessage()), e);
         } finally {
             out.flush();

@@ -2,9 +2,9 @@ package io.cyxcloud.infra.command;
 
 import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.status.EventJson;
-import io.cyxcloud.infra.transfer.Place;
-import io.cyxcloud.infra.transfer.Progress;
-import io.cyxcloud.infra.transfer.Progress.Outcome;
+import io.cyxcloud.infra.transfer.TransferLocation;
+import io.cyxcloud.infra.transfer.TransferProgress;
+import io.cyxcloud.infra.transfer.TransferProgress.Outcome;
 import io.cyxcloud.infra.transfer.Transfers;
 import io.cyxcloud.infra.transfer.core.MirrorPlan;
 import java.io.Console;
@@ -22,14 +22,14 @@ final class Terminal {
  * Prompts for confirmation and returns whether the user agreed.
  * @throws OperatorException if there is no terminal
  */
-    static boolean confirms(String question) {
+    static boolean confirm(String prompt) {
         Console console =
                 console()
                         .orElseThrow(() ->
                                 new OperatorException(
                                         "cannot prompt for confirmation without a terminal; use --yes"));
-        String answer = console.readLine("%s? [y/N] ", question);
-        return answer != null && answer.strip().equalsIgnoreCase("y");
+        String response = console.readLine("%s? [y/N] ", prompt);
+        return response != null && response.strip().equalsIgnoreCase("y");
     }
 
     /**
@@ -39,8 +39,8 @@ final class Terminal {
         return Optional.ofNullable(System.console()).filter(Console::isTerminal);
     }
 
-    static Progress progress(CommandSpec spec, int fileCount, long byteCount) {
-        return new Progress(
+    static TransferProgress progress(CommandSpec spec, int fileCount, long byteCount) {
+        return new TransferProgress(
                 spec.commandLine().getErr(), console().isPresent(), fileCount, byteCount);
     }
 
@@ -48,8 +48,8 @@ final class Terminal {
  * Copies with a progress display and reports each failure.
  */
     static Outcome copy(
-            CommandSpec spec, Transfers transfers, Place source, Place target, MirrorPlan plan) {
-        try (Progress progress = progress(spec, plan.copies().size(), plan.copyBytes())) {
+            CommandSpec spec, Transfers transfers, TransferLocation source, TransferLocation target, MirrorPlan plan) {
+        try (TransferProgress progress = progress(spec, plan.copies().size(), plan.copyBytes())) {
             transfers.copy(source, target, plan.copies(), progress);
             return progress.outcome();
         }
@@ -58,9 +58,9 @@ final class Terminal {
     /**
  * Prints a command's result: as JSON to stdout, or as text to stderr.
  */
-    static void tell(CommandSpec spec, boolean json, Record done) {
+    static void printResult(CommandSpec spec, boolean json, Record result) {
         PrintWriter out = json ? spec.commandLine().getOut() : spec.commandLine().getErr();
-        out.println(json ? EventJson.render(done) : done);
+        out.println(json ? EventJson.render(result) : result);
         out.flush();
     }
 }

@@ -34,14 +34,14 @@ public final class TopicsCommand {
                 System.out.println("all topics exist");
             }
         }
-        tellSchemas(kafka);
+        publishSchemas(kafka);
         return 0;
     }
 
-    private static void tellSchemas(CyxConfig.Kafka kafka) {
+    private static void publishSchemas(CyxConfig.Kafka kafka) {
         try {
-            int told = new LoggedSchemas(BrokerLink.access(kafka)).publish(SchemaBundle.events());
-            System.out.println("the log has all schemas, " + told + " of them new");
+            int publishedCount = new LoggedSchemas(BrokerLink.access(kafka)).publish(SchemaBundle.events());
+            System.out.println("the log has all schemas, " + publishedCount + " of them new");
         } catch (RegistryUnavailableException e) {
             throw new OperatorException(String.valueOf(e.getMessage()), e);
         }
@@ -60,7 +60,7 @@ public final class TopicsCommand {
                                     new TopicRow(
                                             topic.name(),
                                             counts.getOrDefault(topic, 0),
-                                            topic.about()))
+                                            topic.description()))
                             .toList();
             if (json) {
                 System.out.print(EventJson.lines(rows));
@@ -77,13 +77,13 @@ public final class TopicsCommand {
  */
     private record TopicRow(String name, int partitionCount, String about) {
         String text() {
-            String there =
+            String partitions =
                     switch (partitionCount) {
                         case 0 -> "missing";
                         case 1 -> "1 partition";
                         default -> partitionCount + " partitions";
                     };
-            return "%-22s %-13s %s".formatted(name, there, about);
+            return "%-22s %-13s %s".formatted(name, partitions, about);
         }
     }
 }

@@ -12,10 +12,10 @@ import io.cyxcloud.events.usage.UsageEvent.DayClosed;
 import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.broker.BrokerLink;
 import io.cyxcloud.infra.roles.RootCredentials;
-import io.cyxcloud.infra.usage.Statements;
-import io.cyxcloud.infra.usage.core.Agreement;
+import io.cyxcloud.infra.usage.UsageStatements;
+import io.cyxcloud.infra.usage.core.StatementMatch;
 import io.cyxcloud.infra.usage.core.ClosedDays;
-import io.cyxcloud.infra.usage.core.Statement;
+import io.cyxcloud.infra.usage.core.UsageStatement;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.DateTimeException;
@@ -57,7 +57,7 @@ public final class UsageCommand implements Callable<Integer> {
     /**
  * Options that restrict the report to one account.
  */
-    private static final class Account {
+    private static final class AccountFilter {
         @Option(names = "--tenant", paramLabel = "USER", description = "Show only this user's usage, by day.")
         private @Nullable String tenant;
 
@@ -65,7 +65,7 @@ public final class UsageCommand implements Callable<Integer> {
         private @Nullable String node;
     }
 
-    @ArgGroup private @Nullable Account account;
+    @ArgGroup private @Nullable AccountFilter account;
 
     @Option(names = "--csv", description = "Print CSV, one line per day and account.")
     private boolean csv;
@@ -92,14 +92,14 @@ public final class UsageCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException, IOException {
         String prefix = monthPrefix();
         Predicate<Day> inMonth = day -> day.value().startsWith(prefix);
-        KafkaAccess kafka = BrokerLink.access(broker.awaited("usage"));
-        Statements all = new Statements(kafka);
-        List<Statement> statements = new ArrayList<>(all.read(inMonth).statements());
+        KafkaAccess kafka = BrokerLink.access(broker.awaitKafka("usage"));
+        UsageStatements all = new UsageStatements(kafka);
+        List<UsageStatement> statements = new ArrayList<>(all.read(inMonth).statements());
         if (open) {
-            statements.addAll(all.open(YearMonth.parse(prefix), System.currentTimeMillis()));
+            statements.addAll(all.provisional(YearMonth.parse(prefix), System.currentTimeMillis()));
         }
         Map<String, String> names = userNames(kafka);
-        List<UsageReport.Line> lines = UsageReport.lines(statements, wanted(names));
+        List<UsageReport.Line> lines = UsageReport.lines(statements, filter(names));
         print(text(lines, names));
         if (statements.isEmpty()) {
             spec.commandLine()
@@ -129,7 +129,7 @@ public final class UsageCommand implements Callable<Integer> {
         }
     }
 
-    private Predicate<AccountUsage> wanted(Map<String, String> names) {
+    private Predicate<AccountUsage> filter(Map<String, String> names) {
         if (account == null) {
             return _ -> true;
         }
@@ -171,7 +171,7 @@ public final class UsageCommand implements Callable<Integer> {
                 "Requests stay in the log for three days. They are not counted if their day is closed later than that."
             })
     int close(@Mixin BrokerOptions broker) throws InterruptedException, IOException {
-        Statements statements = new Statements(BrokerLink.access(broker.awaited("usage")));
+        UsageStatements statements = new UsageStatements(BrokerLink.access(broker.awaitKafka("usage")));
         long nowMs = System.currentTimeMillis();
         if (statements.due(nowMs).isEmpty()) {
             print("all completed days are already closed\n");
@@ -193,14 +193,14 @@ public final class UsageCommand implements Callable<Integer> {
             @Mixin BrokerOptions broker)
             throws InterruptedException, IOException {
         Day day = day(text);
-        Statements statements = new Statements(BrokerLink.access(broker.awaited("usage")));
+        UsageStatements statements = new UsageStatements(BrokerLink.access(broker.awaitKafka("usage")));
         ClosedDays closed = statements.read(day::equals);
         DayClosed end =
                 closed.end(day).orElseThrow(() -> new OperatorException(day + " is not closed"));
-        Agreement agreement =
-                Agreement.of(closed.statements().getFirst(), statements.deriveAgain(end));
+        StatementMatch agreement =
+                StatementMatch.of(closed.statements().getFirst(), statements.recompute(end));
         print(agreement.text() + "\n");
-        return agreement == Agreement.NONE ? 1 : 0;
+        return agreement == StatementMatch.NONE ? 1 : 0;
     }
 
     /**

@@ -4,7 +4,7 @@ import io.cyxcloud.events.usage.AccountKind;
 import io.cyxcloud.events.usage.AccountUsage;
 import io.cyxcloud.events.usage.Day;
 import io.cyxcloud.infra.status.EventJson;
-import io.cyxcloud.infra.usage.core.Statement;
+import io.cyxcloud.infra.usage.core.UsageStatement;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;
@@ -80,11 +80,11 @@ final class UsageReport {
 
     private UsageReport() {}
 
-    static List<Line> lines(List<Statement> statements, Predicate<AccountUsage> wanted) {
+    static List<Line> lines(List<UsageStatement> statements, Predicate<AccountUsage> filter) {
         List<Line> lines = new ArrayList<>();
-        for (Statement statement : statements) {
+        for (UsageStatement statement : statements) {
             statement.lines().stream()
-                    .filter(wanted)
+                    .filter(filter)
                     .forEach(usage -> lines.add(Line.of(statement.day(), usage)));
         }
         return lines;

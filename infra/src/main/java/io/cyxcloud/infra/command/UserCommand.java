@@ -48,7 +48,7 @@ public final class UserCommand {
                     @Nullable String displayName)
             throws InterruptedException, IOException {
         var _ =
-                users.done(
+                users.execute(
                         new CreateUser(
                                 UserOptions.commandId(),
                                 name,
@@ -66,7 +66,7 @@ public final class UserCommand {
             @Mixin UserOptions options,
             @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws InterruptedException, IOException {
-        List<UserRow> users = options.inRegistry(UserRegistry::users);
+        List<UserRow> users = options.withRegistry(UserRegistry::users);
         PrintWriter out = spec.commandLine().getOut();
         out.print(json ? EventJson.lines(users) : UserReport.users(users));
         out.flush();
@@ -82,7 +82,7 @@ public final class UserCommand {
             @Parameters(paramLabel = "NAME", description = "User name.") String name)
             throws InterruptedException, IOException {
         UserRow user =
-                users.done(
+                users.execute(
                         new DeleteUser(UserOptions.commandId(), name, System.currentTimeMillis()));
         print("deleted %s; buckets of owner %s stay".formatted(name, user.ownerId()));
         return 0;
@@ -107,14 +107,14 @@ public final class UserCommand {
             throw new OperatorException("--buckets " + buckets + ": expected 0 or more");
         }
         UserRow user =
-                users.inRegistry(registry -> {
+                users.withRegistry(registry -> {
                     UserRow before =
                             registry.users().stream()
                                     .filter(one -> one.name().equals(name))
                                     .findFirst()
                                     .orElseThrow(() ->
                                             new OperatorException("there is no user " + name));
-                    Quota stored = options.of(before.quota());
+                    Quota stored = options.applyTo(before.quota());
                     Quota quota =
                             buckets == null
                                     ? stored
@@ -124,7 +124,7 @@ public final class UserCommand {
                                             buckets);
                     return quota.equals(before.quota())
                             ? before
-                            : UserOptions.done(
+                            : UserOptions.execute(
                                     registry,
                                     new SetUserQuota(
                                             UserOptions.commandId(),

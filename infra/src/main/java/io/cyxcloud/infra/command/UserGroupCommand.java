@@ -68,7 +68,7 @@ public final class UserGroupCommand {
             @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws InterruptedException, IOException {
         List<GroupRow> groups =
-                users.inRegistry(registry ->
+                users.withRegistry(registry ->
                         UserReport.groups(
                                 registry.entities(EntityKind.GROUP),
                                 registry.entities(EntityKind.USER)));

@@ -37,18 +37,18 @@ public final class UserKeyCommand {
             @Parameters(paramLabel = "NAME", description = "User name.") String name,
             @Option(names = "--json", description = "Print a JSON object.") boolean json)
             throws InterruptedException, IOException {
-        AccessKeyPair pair = AccessKeyPair.draw();
+        AccessKeyPair pair = AccessKeyPair.generate();
         var _ =
-                users.inRegistry(registry ->
-                        UserOptions.done(
+                users.withRegistry(registry ->
+                        UserOptions.execute(
                                 registry,
                                 new CreateAccessKey(
                                         UserOptions.commandId(),
                                         name,
                                         pair.accessKey(),
-                                        registry.seal(pair),
+                                        registry.encryptSecret(pair),
                                         System.currentTimeMillis())));
-        print(json ? UserReport.shownAsJson(pair) : UserReport.shown(pair));
+        print(json ? UserReport.credentialsJson(pair) : UserReport.credentials(pair));
         if (!json) {
             PrintWriter err = spec.commandLine().getErr();
             err.println("The secret is shown only once.");
@@ -64,7 +64,7 @@ public final class UserKeyCommand {
             @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws InterruptedException, IOException {
         UserRow user =
-                users.inRegistry(UserRegistry::users).stream()
+                users.withRegistry(UserRegistry::users).stream()
                         .filter(row -> row.name().equals(name))
                         .findFirst()
                         .orElseThrow(() -> noSuchUser(name));
@@ -104,15 +104,15 @@ public final class UserKeyCommand {
     }
 
     private int change(
-            UserOptions users, KeyParameter key, String done, IdentityCommand.OfUser command)
+            UserOptions users, KeyParameter key, String done, IdentityCommand.ForUser command)
             throws InterruptedException, IOException {
-        UserRow user = users.done(command);
+        UserRow user = users.execute(command);
         print(
                 "%s %s of %s; takes effect within seconds%n".formatted(done, key.accessKey, user.name()));
         return 0;
     }
 
-    private static IdentityCommand.OfUser status(KeyParameter key, AccessKeyStatus status) {
+    private static IdentityCommand.ForUser status(KeyParameter key, AccessKeyStatus status) {
         return new SetAccessKeyStatus(
                 UserOptions.commandId(), key.accessKey, status, System.currentTimeMillis());
     }

@@ -20,15 +20,15 @@ final class UserOptions {
     /**
  * An operation on the user registry.
  */
-    interface Work<T> {
-        T in(UserRegistry registry) throws IOException;
+    interface RegistryAction<T> {
+        T apply(UserRegistry registry) throws IOException;
     }
 
     @Mixin private BrokerOptions broker = new BrokerOptions();
 
-    <T> T inRegistry(Work<T> work) throws InterruptedException, IOException {
-        try (UserRegistry registry = UserRegistry.connect(broker.awaitedCluster("user"))) {
-            return work.in(registry);
+    <T> T withRegistry(RegistryAction<T> work) throws InterruptedException, IOException {
+        try (UserRegistry registry = UserRegistry.connect(broker.awaitCluster("user"))) {
+            return work.apply(registry);
         } catch (MetadataUnavailableException e) {
             throw new OperatorException(
                     "metadata is unavailable (" + e.getMessage() + "); run 'cyxcloud user list' or 'cyxcloud user key list' later to check whether the change was applied",
@@ -40,11 +40,11 @@ final class UserOptions {
  * Executes a command and returns the updated user.
  * @throws OperatorException if the command is rejected
  */
-    UserRow done(IdentityCommand.OfUser command) throws InterruptedException, IOException {
-        return inRegistry(registry -> done(registry, command));
+    UserRow execute(IdentityCommand.ForUser command) throws InterruptedException, IOException {
+        return withRegistry(registry -> execute(registry, command));
     }
 
-    static UserRow done(UserRegistry registry, IdentityCommand.OfUser command) {
+    static UserRow execute(UserRegistry registry, IdentityCommand.ForUser command) {
         return switch (registry.execute(command)) {
             case IdentityDone done -> done.user();
             case IdentityRejected rejected ->
@@ -57,9 +57,9 @@ final class UserOptions {
  * Executes a command that changes a policy or group.
  * @throws OperatorException if the command is rejected
  */
-    void change(IdentityCommand.OfEntity command) throws InterruptedException, IOException {
-        if (inRegistry(registry -> registry.execute(command)) instanceof IdentityRejected no) {
-            throw new OperatorException(UserReport.explain(no));
+    void change(IdentityCommand.ForEntity command) throws InterruptedException, IOException {
+        if (withRegistry(registry -> registry.execute(command)) instanceof IdentityRejected rejected) {
+            throw new OperatorException(UserReport.explain(rejected));
         }
     }
 

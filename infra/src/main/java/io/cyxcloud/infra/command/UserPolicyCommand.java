@@ -33,7 +33,7 @@ public final class UserPolicyCommand {
     /**
  * Arguments that select a user or a group.
  */
-    static final class Holder {
+    static final class EntityParameter {
         @Parameters(index = "0", paramLabel = "NAME", description = "User name, or group name with --group.")
         private String name = "";
 
@@ -48,33 +48,33 @@ public final class UserPolicyCommand {
     @Command(name = "set", description = "Add or replace a policy of a user or group.")
     int set(
             @Mixin UserOptions users,
-            @Mixin Holder holder,
+            @Mixin EntityParameter target,
             @Parameters(index = "1", paramLabel = "POLICY", description = "Policy name.")
                     String policy,
             @Parameters(index = "2", paramLabel = "FILE", description = "File that contains the policy in AWS IAM JSON format.")
                     Path file)
             throws InterruptedException, IOException {
-        return change(users, holder, policy, read(file), "set");
+        return change(users, target, policy, read(file), "set");
     }
 
     @Command(name = "delete", description = "Delete a policy of a user or group.")
     int delete(
             @Mixin UserOptions users,
-            @Mixin Holder holder,
+            @Mixin EntityParameter target,
             @Parameters(index = "1", paramLabel = "POLICY", description = "Policy name.")
                     String policy)
             throws InterruptedException, IOException {
-        return change(users, holder, policy, null, "deleted");
+        return change(users, target, policy, null, "deleted");
     }
 
     @Command(name = "list", description = "Show the policies of a user or a group.")
     int list(
             @Mixin UserOptions users,
-            @Mixin Holder holder,
+            @Mixin EntityParameter target,
             @Option(names = "--json", description = "Print one JSON object per line.") boolean json)
             throws InterruptedException, IOException {
         List<PolicyRow> policies =
-                users.inRegistry(registry -> registry.entity(holder.entity()))
+                users.withRegistry(registry -> registry.entity(target.entity()))
                         .map(UserReport::policies)
                         .orElse(List.of());
         print(json ? EventJson.lines(policies) : UserReport.text(policies));
@@ -82,16 +82,16 @@ public final class UserPolicyCommand {
     }
 
     private int change(
-            UserOptions users, Holder holder, String policy, @Nullable String document, String done)
+            UserOptions users, EntityParameter target, String policy, @Nullable String document, String done)
             throws InterruptedException, IOException {
         users.change(
                 new SetInlinePolicy(
                         UserOptions.commandId(),
-                        holder.entity(),
+                        target.entity(),
                         policy,
                         document,
                         System.currentTimeMillis()));
-        print("%s %s of %s; takes effect within seconds%n".formatted(done, policy, holder.name));
+        print("%s %s of %s; takes effect within seconds%n".formatted(done, policy, target.name));
         return 0;
     }
 

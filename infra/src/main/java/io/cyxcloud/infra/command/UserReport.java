@@ -71,11 +71,11 @@ final class UserReport {
     /**
  * Returns an entity's inline policies followed by its managed policies.
  */
-    static List<PolicyRow> policies(EntityRow holder) {
+    static List<PolicyRow> policies(EntityRow entity) {
         return Stream.concat(
-                        holder.inline().stream()
+                        entity.inline().stream()
                                 .map(own -> new PolicyRow(own.name(), false, own.document())),
-                        holder.attached().stream().map(name -> new PolicyRow(name, true, null)))
+                        entity.attached().stream().map(name -> new PolicyRow(name, true, null)))
                 .toList();
     }
 
@@ -133,7 +133,7 @@ final class UserReport {
     /**
  * Formats a key pair for an AWS credentials file. The secret is never shown again.
  */
-    static String shown(AccessKeyPair pair) {
+    static String credentials(AccessKeyPair pair) {
         return """
         aws_access_key_id = %s
         aws_secret_access_key = %s
@@ -141,7 +141,7 @@ final class UserReport {
                 .formatted(pair.accessKey(), pair.secret());
     }
 
-    static String shownAsJson(AccessKeyPair pair) {
+    static String credentialsJson(AccessKeyPair pair) {
         ObjectNode object = JSON.createObjectNode();
         object.put("accessKey", pair.accessKey());
         object.put("secret", pair.secret());

@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class VerifyCommand implements Callable<Integer> {
-    private static final int DIFFERENT = 3;
+    private static final int EXIT_DIFFERENCES = 3;
 
     @Option(
             names = "--bucket",
@@ -51,7 +51,7 @@ public final class VerifyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException, IOException {
-        CyxConfig config = broker.awaitedCluster("verify");
+        CyxConfig config = broker.awaitCluster("verify");
         VerifyReport report =
                 new VerifyReport(spec.commandLine().getOut(), spec.commandLine().getErr(), json);
         try (ProcessContext context = ProcessContext.connect(config, false, _ -> {});
@@ -60,8 +60,8 @@ public final class VerifyCommand implements Callable<Integer> {
             Audit audit =
                     new Audit(metadata, nodes, context.cluster()::map, deep, report::progress);
             Audit.Result result = bucket == null ? audit.all() : audit.of(row(metadata, bucket));
-            report.end(result);
-            return result.findings().isEmpty() && result.whole() ? 0 : DIFFERENT;
+            report.printResult(result);
+            return result.findings().isEmpty() && result.complete() ? 0 : EXIT_DIFFERENCES;
         } catch (MetadataUnavailableException e) {
             throw new OperatorException("metadata is unavailable: " + e.getMessage(), e);
         }

@@ -33,7 +33,7 @@ final class VerifyReport {
         err.flush();
     }
 
-    void end(Audit.Result result) {
+    void printResult(Audit.Result result) {
         result.findings().forEach(finding -> out.println(json ? json(finding) : text(finding)));
         if (json) {
             ObjectNode line = JsonNodeFactory.instance.objectNode();
@@ -43,12 +43,12 @@ final class VerifyReport {
             line.put("inventoried", result.inventoried());
             line.put("bytesRead", result.bytesRead());
             line.put("differences", result.findings().size());
-            line.put("complete", result.whole());
+            line.put("complete", result.complete());
             out.println(line);
         } else {
-            String end =
-                    result.whole() ? " differences" : " differences; stopped early because there are too many";
-            out.println(counts(result) + ": " + result.findings().size() + end);
+            String suffix =
+                    result.complete() ? " differences" : " differences; stopped early because there are too many";
+            out.println(counts(result) + ": " + result.findings().size() + suffix);
         }
         out.flush();
     }

@@ -20,16 +20,16 @@ final class ConfigBinder {
     private static final int SUGGESTION_EDITS_MAX = 3;
 
     private final Map<String, String> origins;
-    private final String otherOrigin;
+    private final String defaultOrigin;
 
     /**
  * Creates a binder.
  * @param origins the source of each value, by key path, for error messages
- * @param otherOrigin the source of all other values
+ * @param defaultOrigin the source of all other values
  */
-    ConfigBinder(Map<String, String> origins, String otherOrigin) {
+    ConfigBinder(Map<String, String> origins, String defaultOrigin) {
         this.origins = Map.copyOf(origins);
-        this.otherOrigin = otherOrigin;
+        this.defaultOrigin = defaultOrigin;
     }
 
     <T extends Record> T bind(Class<T> type, ObjectNode tree) {
@@ -38,35 +38,35 @@ final class ConfigBinder {
 
     private Object section(Class<?> type, @Nullable JsonNode node, String prefix) {
         if (node != null && !node.isNull() && !node.isObject()) {
-            throw refused(prefix.substring(0, prefix.length() - 1), "expected a section of keys");
+            throw invalid(prefix.substring(0, prefix.length() - 1), "expected a section of keys");
         }
-        RecordComponent[] parts = type.getRecordComponents();
-        List<String> names = Arrays.stream(parts).map(RecordComponent::getName).toList();
+        RecordComponent[] components = type.getRecordComponents();
+        List<String> names = Arrays.stream(components).map(RecordComponent::getName).toList();
         if (node != null) {
             node.fieldNames().forEachRemaining(name -> requireKnown(name, names, prefix));
         }
-        Object[] values = new Object[parts.length];
-        for (int i = 0; i < parts.length; i++) {
-            JsonNode child = node == null ? null : node.get(parts[i].getName());
-            String path = prefix + parts[i].getName();
+        Object[] values = new Object[components.length];
+        for (int i = 0; i < components.length; i++) {
+            JsonNode child = node == null ? null : node.get(components[i].getName());
+            String path = prefix + components[i].getName();
             values[i] =
-                    ConfigValue.isSection(parts[i].getType())
-                            ? section(parts[i].getType(), child, path + ".")
-                            : value(parts[i], child, path);
+                    ConfigValue.isSection(components[i].getType())
+                            ? section(components[i].getType(), child, path + ".")
+                            : value(components[i], child, path);
         }
-        return construct(type, parts, values, prefix);
+        return construct(type, components, values, prefix);
     }
 
-    private Object value(RecordComponent part, @Nullable JsonNode node, String path) {
-        if (part.getType() == Map.class && node != null && node.isObject()) {
+    private Object value(RecordComponent component, @Nullable JsonNode node, String path) {
+        if (component.getType() == Map.class && node != null && node.isObject()) {
             Map<String, String> map = new LinkedHashMap<>();
             node.properties().forEach(entry -> map.put(entry.getKey(), text(entry.getValue())));
             return Map.copyOf(map);
         }
         String text;
         if (node == null || node.isNull()) {
-            text = ConfigValue.preset(part);
-        } else if (node.isArray() && part.getType() == List.class) {
+            text = ConfigValue.defaultValue(component);
+        } else if (node.isArray() && component.getType() == List.class) {
             text =
                     StreamSupport.stream(node.spliterator(), false)
                             .map(ConfigBinder::text)
@@ -74,13 +74,13 @@ final class ConfigBinder {
         } else if (node.isValueNode()) {
             text = node.asText();
         } else {
-            throw refused(path, "expected " + ConfigValue.expected(part));
+            throw invalid(path, "expected " + ConfigValue.expected(component));
         }
         try {
-            return ConfigValue.parse(part, text);
+            return ConfigValue.parse(component, text);
         } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
-            throw refused(
-                    path, "'" + text + "' is invalid, expected " + ConfigValue.expected(part));
+            throw invalid(
+                    path, "'" + text + "' is invalid, expected " + ConfigValue.expected(component));
         }
     }
 
@@ -89,15 +89,15 @@ final class ConfigBinder {
     }
 
     private Object construct(
-            Class<?> type, RecordComponent[] parts, Object[] values, String prefix) {
+            Class<?> type, RecordComponent[] components, Object[] values, String prefix) {
         Class<?>[] types =
-                Arrays.stream(parts).map(RecordComponent::getType).toArray(Class<?>[]::new);
+                Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
         try {
             Constructor<?> canonical = type.getDeclaredConstructor(types);
             return canonical.newInstance(values);
         } catch (InvocationTargetException e) {
             String section = prefix.isEmpty() ? "" : prefix.substring(0, prefix.length() - 1);
-            throw refused(section, String.valueOf(e.getTargetException().getMessage()));
+            throw invalid(section, String.valueOf(e.getTargetException().getMessage()));
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }
@@ -106,7 +106,7 @@ final class ConfigBinder {
     private void requireKnown(String name, List<String> known, String prefix) {
         if (!known.contains(name)) {
             String nearest = nearest(name, known);
-            throw refused(
+            throw invalid(
                     prefix + name,
                     "unknown key, "
                             + (nearest == null
@@ -115,10 +115,10 @@ final class ConfigBinder {
         }
     }
 
-    private ConfigException refused(String path, String why) {
-        String origin = origins.getOrDefault(path, otherOrigin);
+    private ConfigException invalid(String path, String reason) {
+        String origin = origins.getOrDefault(path, defaultOrigin);
         return new ConfigException(
-                path + ": " + why + (origin.isEmpty() ? "" : " (" + origin + ")"));
+                path + ": " + reason + (origin.isEmpty() ? "" : " (" + origin + ")"));
     }
 
     /**
@@ -128,7 +128,7 @@ final class ConfigBinder {
         String best = null;
         int bestEdits = Math.min(SUGGESTION_EDITS_MAX, name.length() / 2 + 1) + 1;
         for (String candidate : known) {
-            int edits = edits(name, candidate);
+            int edits = editDistance(name, candidate);
             if (edits < bestEdits) {
                 best = candidate;
                 bestEdits = edits;
@@ -140,7 +140,7 @@ final class ConfigBinder {
     /**
  * Returns the Levenshtein distance, counting a transposition of adjacent characters as one edit.
  */
-    private static int edits(String a, String b) {
+    private static int editDistance(String a, String b) {
         int[][] cost = new int[a.length() + 1][b.length() + 1];
         for (int i = 0; i <= a.length(); i++) {
             for (int j = 0; j <= b.length(); j++) {

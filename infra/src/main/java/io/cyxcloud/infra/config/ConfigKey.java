@@ -9,10 +9,10 @@ import java.util.Locale;
  * Describes one configuration key.
  * @param path the key's path in the file, such as {@code gateway.port}
  * @param expected a description of the accepted values
- * @param preset the default value, as it would be written in the file
+ * @param defaultValue the default value, as it would be written in the file
  * @param doc the key's documentation
  */
-public record ConfigKey(String path, String expected, String preset, String doc) {
+public record ConfigKey(String path, String expected, String defaultValue, String doc) {
     static final String ENVIRONMENT_PREFIX = "CYXCLOUD_";
 
     /**
@@ -51,7 +51,7 @@ public record ConfigKey(String path, String expected, String preset, String doc)
                         new ConfigKey(
                                 path,
                                 ConfigValue.expected(part),
-                                ConfigValue.preset(part),
+                                ConfigValue.defaultValue(part),
                                 ConfigValue.doc(part)));
             }
         }

@@ -65,7 +65,7 @@ public final class ConfigLoader {
                     String path = paths.get(name);
                     if (path != null) {
                         put(path, value, "environment variable " + name);
-                    } else if (namesSection(name)) {
+                    } else if (hasSectionPrefix(name)) {
                         throw unknownVariable(name, paths);
                     }
                 });
@@ -97,7 +97,7 @@ public final class ConfigLoader {
     /**
  * Sets one key unless it is already set.
  */
-    public ConfigLoader preset(String path, String value) {
+    public ConfigLoader setIfAbsent(String path, String value) {
         if (tree.at("/" + path.replace('.', '/')).isMissingNode()) {
             put(path, value, "preset");
         }
@@ -141,7 +141,7 @@ public final class ConfigLoader {
         origins.put(path, origin);
     }
 
-    private boolean namesSection(String variable) {
+    private boolean hasSectionPrefix(String variable) {
         return keys.stream()
                 .map(key -> key.path().substring(0, key.path().indexOf('.')))
                 .map(section -> new ConfigKey(section, "", "", "").environmentVariable() + "_")

@@ -24,18 +24,18 @@ public final class ConfigValue {
         return type.isRecord() && type != ByteSize.class;
     }
 
-    static String preset(RecordComponent part) {
-        Default preset = part.getAnnotation(Default.class);
-        if (preset == null) {
-            throw new IllegalStateException(part + " has no @Default");
+    static String defaultValue(RecordComponent component) {
+        Default annotation = component.getAnnotation(Default.class);
+        if (annotation == null) {
+            throw new IllegalStateException(component + " has no @Default");
         }
-        return preset.value();
+        return annotation.value();
     }
 
-    static String doc(RecordComponent part) {
-        Doc doc = part.getAnnotation(Doc.class);
+    static String doc(RecordComponent component) {
+        Doc doc = component.getAnnotation(Doc.class);
         if (doc == null) {
-            throw new IllegalStateException(part + " has no @Doc");
+            throw new IllegalStateException(component + " has no @Doc");
         }
         return doc.value();
     }
@@ -44,10 +44,10 @@ public final class ConfigValue {
  * Parses a value.
  * @throws IllegalArgumentException if it is malformed or out of range
  */
-    static Object parse(RecordComponent part, String text) {
-        Class<?> type = part.getType();
+    static Object parse(RecordComponent component, String text) {
+        Class<?> type = component.getType();
         if (type == List.class) {
-            Class<?> element = elementType(part);
+            Class<?> element = elementType(component);
             return text.isBlank()
                     ? List.of()
                     : Arrays.stream(text.split(",", -1))
@@ -62,7 +62,7 @@ public final class ConfigValue {
                             .collect(Collectors.toMap(one -> one[0].strip(), one -> one[1]));
         }
         Object value = scalar(type, text.strip());
-        Range range = part.getAnnotation(Range.class);
+        Range range = component.getAnnotation(Range.class);
         if (range != null && value instanceof Number number) {
             if (number.longValue() < range.min() || number.longValue() > range.max()) {
                 throw new IllegalArgumentException("out of range");
@@ -95,9 +95,9 @@ public final class ConfigValue {
     /**
  * Describes the values that a component accepts, for error messages and documentation.
  */
-    static String expected(RecordComponent part) {
-        Range range = part.getAnnotation(Range.class);
-        Class<?> type = part.getType();
+    static String expected(RecordComponent component) {
+        Range range = component.getAnnotation(Range.class);
+        Class<?> type = component.getType();
         if (range != null) {
             return "an integer, " + range.min() + ".." + range.max();
         } else if (type == List.class) {
@@ -118,8 +118,8 @@ public final class ConfigValue {
         return type == String.class ? "text" : "an integer";
     }
 
-    private static Class<?> elementType(RecordComponent part) {
-        return (Class<?>) ((ParameterizedType) part.getGenericType()).getActualTypeArguments()[0];
+    private static Class<?> elementType(RecordComponent component) {
+        return (Class<?>) ((ParameterizedType) component.getGenericType()).getActualTypeArguments()[0];
     }
 
     private static Boolean bool(String text) {

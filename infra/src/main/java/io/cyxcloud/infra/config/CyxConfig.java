@@ -106,7 +106,7 @@ public record CyxConfig(
             @Doc(
                             "failure detection profile. normal: detects a failed node within 10 s and tolerates 3 s pauses; fast: within 3 s, tolerates 1 s pauses")
                     @Default("normal")
-                    Detection detection,
+                    FailureDetectionProfile detection,
             @Doc(
                             "regions as name=datacenters, such as eu-west-1=dc1+dc2. A bucket's LocationConstraint selects a region, and its objects stay there. gateway.region is also a region, and spans all datacenters unless it is listed here")
                     @Default("")

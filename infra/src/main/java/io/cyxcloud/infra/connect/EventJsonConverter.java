@@ -43,7 +43,7 @@ public final class EventJsonConverter implements Converter {
     private static AvroCodec<?> codec(String topic) {
         for (Topic<?> known : Topics.ALL) {
             if (known.name().equals(topic)) {
-                return AvroCodec.ofEvents(known.valueType());
+                return AvroCodec.forEvents(known.valueType());
             }
         }
         throw new DataException(topic + " is not a topic of the event log");

@@ -28,10 +28,10 @@ public final class ClusterApi implements ConsoleApi {
     private static final int USERS_MAX = 1_000;
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
-    private final Pulse pulse;
-    private final EventStreams events;
-    private final Browser browser;
-    private final Past past;
+    private final StatusPoller poller;
+    private final EventBroadcaster events;
+    private final ObjectBrowser browser;
+    private final PointInTimeView past;
     private final Supplier<List<UserRow>> users;
 
     /**
@@ -40,31 +40,31 @@ public final class ClusterApi implements ConsoleApi {
  * @param users supplies all users, sorted by name
  */
     public ClusterApi(
-            Pulse pulse,
-            EventStreams events,
-            PastEvents past,
+            StatusPoller poller,
+            EventBroadcaster events,
+            LogHistoryReader past,
             Metadata metadata,
             Supplier<List<UserRow>> users) {
-        this.pulse = pulse;
+        this.poller = poller;
         this.events = events;
-        this.browser = new Browser(metadata);
-        this.past = new Past(past, metadata);
+        this.browser = new ObjectBrowser(metadata);
+        this.past = new PointInTimeView(past, metadata);
         this.users = users;
     }
 
     @Override
-    public boolean listen(EventStreams.Listener listener, EventFilter filter) {
+    public boolean subscribe(EventBroadcaster.Listener listener, EventFilter filter) {
         return events.add(listener, filter);
     }
 
     @Override
-    public void leave(EventStreams.Listener listener) {
+    public void unsubscribe(EventBroadcaster.Listener listener) {
         events.remove(listener);
     }
 
     @Override
-    public Optional<JsonNode> answer(String path, Map<String, String> parameters) {
-        OptionalLong asOf = moment(parameters);
+    public Optional<JsonNode> query(String path, Map<String, String> parameters) {
+        OptionalLong asOf = asOf(parameters);
         try {
             return answer(path, parameters, asOf);
         } catch (OutOfHistoryException e) {
@@ -77,8 +77,8 @@ public final class ClusterApi implements ConsoleApi {
         return switch (path) {
             case "/history" -> Optional.of(past.history());
             case "/status" ->
-                    Optional.of(asOf.isPresent() ? past.status(asOf.getAsLong()) : pulse.status());
-            case "/series" -> Optional.of(pulse.series());
+                    Optional.of(asOf.isPresent() ? past.status(asOf.getAsLong()) : poller.status());
+            case "/series" -> Optional.of(poller.series());
             case "/topics" -> Optional.of(topics());
             case "/buckets" -> {
                 String prefix = parameters.getOrDefault("prefix", "");
@@ -127,25 +127,25 @@ public final class ClusterApi implements ConsoleApi {
                 throw new IllegalArgumentException("there is no topic " + name);
             }
         }
-        Set<Set<String>> words = new HashSet<>();
+        Set<Set<String>> terms = new HashSet<>();
         String node = parameters.getOrDefault("node", "");
         if (!node.isEmpty()) {
-            words.add(Set.of(node));
+            terms.add(Set.of(node));
         }
         String bucket = parameters.getOrDefault("bucket", "");
         if (!bucket.isEmpty()) {
             Set<String> names = new HashSet<>(Set.of(bucket));
             browser.bucketId(bucket).ifPresent(names::add);
-            words.add(names);
+            terms.add(names);
         }
-        return new EventFilter(topics, words);
+        return new EventFilter(topics, terms);
     }
 
     private static ObjectNode topics() {
         ObjectNode json = JSON.objectNode();
         ArrayNode topics = json.putArray("topics");
         Topics.ALL.forEach(
-                topic -> topics.addObject().put("name", topic.name()).put("about", topic.about()));
+                topic -> topics.addObject().put("name", topic.name()).put("about", topic.description()));
         return json;
     }
 
@@ -183,7 +183,7 @@ public final class ClusterApi implements ConsoleApi {
     /**
  * Parses the {@code asOf} parameter (Unix ms). Returns empty if the request is for the current state.
  */
-    private static OptionalLong moment(Map<String, String> parameters) {
+    private static OptionalLong asOf(Map<String, String> parameters) {
         String value = parameters.getOrDefault("asOf", "");
         if (value.isEmpty()) {
             return OptionalLong.empty();

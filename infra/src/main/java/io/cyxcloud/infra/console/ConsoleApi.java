@@ -14,7 +14,7 @@ public interface ConsoleApi {
  * @param path the request path without {@code /api}
  * @throws IllegalArgumentException if a parameter is invalid
  */
-    Optional<JsonNode> answer(String path, Map<String, String> parameters);
+    Optional<JsonNode> query(String path, Map<String, String> parameters);
 
     /**
  * Builds an event filter from the {@code topics}, {@code node} and {@code bucket} parameters.
@@ -26,10 +26,10 @@ public interface ConsoleApi {
  * Subscribes a listener to events appended from now on.
  * @return false if the listener limit is reached
  */
-    boolean listen(EventStreams.Listener listener, EventFilter filter);
+    boolean subscribe(EventBroadcaster.Listener listener, EventFilter filter);
 
     /**
  * Unsubscribes a listener.
  */
-    void leave(EventStreams.Listener listener);
+    void unsubscribe(EventBroadcaster.Listener listener);
 }

@@ -4,13 +4,13 @@ import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.archive.Archive;
 import io.cyxcloud.infra.archive.LogImport;
-import io.cyxcloud.infra.archive.core.Cut;
+import io.cyxcloud.infra.archive.core.ExportManifest;
 import io.cyxcloud.infra.broker.BrokerLink;
 import io.cyxcloud.infra.config.ConfigLoader;
 import io.cyxcloud.infra.config.CyxConfig;
-import io.cyxcloud.infra.pki.ClusterAuthority;
+import io.cyxcloud.infra.pki.CertificateAuthority;
 import io.cyxcloud.infra.process.ChildProcess;
-import io.cyxcloud.infra.process.Leftovers;
+import io.cyxcloud.infra.process.OrphanProcesses;
 import io.cyxcloud.infra.process.StartupWatch;
 import io.cyxcloud.infra.process.Supervisor;
 import io.cyxcloud.infra.reconcile.LogReconciliation;
@@ -43,7 +43,7 @@ public final class DevCluster implements AutoCloseable {
 
     private static final int STARTING_MAX = 4;
 
-    private final DevFolder folder;
+    private final DevDirectory directory;
     private final DevPorts ports;
     private final DevPlan plan;
     private final CyxConfig config;
@@ -55,7 +55,7 @@ public final class DevCluster implements AutoCloseable {
     private final Consumer<String> report;
     private final Map<String, RoleSpec> specs = new LinkedHashMap<>();
     private @Nullable DevDatabase database;
-    private volatile boolean brokersRun;
+    private volatile boolean brokersStarted;
 
     /**
  * Locks the data directory, assigns ports and creates the persistent files, without starting any role.
@@ -64,31 +64,31 @@ public final class DevCluster implements AutoCloseable {
     public static DevCluster prepare(ConfigLoader base, Consumer<String> report)
             throws IOException, InterruptedException {
         CyxConfig config = base.load();
-        DevFolder folder = DevFolder.open(config.dev().dataDir());
+        DevDirectory directory = DevDirectory.open(config.dev().dataDir());
         try {
-            return new DevCluster(base, config, folder, report);
+            return new DevCluster(base, config, directory, report);
         } catch (IOException | InterruptedException | RuntimeException e) {
-            folder.close();
+            directory.close();
             throw e;
         }
     }
 
     private DevCluster(
-            ConfigLoader base, CyxConfig config, DevFolder folder, Consumer<String> report)
+            ConfigLoader base, CyxConfig config, DevDirectory directory, Consumer<String> report)
             throws IOException, InterruptedException {
-        this.folder = folder;
-        Leftovers.await(folder.pids());
-        this.ports = DevPorts.settle(config, folder.root(), DevPorts.Counts.of(config.dev()));
+        this.directory = directory;
+        OrphanProcesses.await(directory.pids());
+        this.ports = DevPorts.assign(config, directory.root(), DevPorts.Counts.of(config.dev()));
         ports.requireFree();
-        ports.write(folder.root());
-        ClusterAuthority authority = ClusterAuthority.openOrCreate(folder.pki(), Clock.systemUTC());
-        this.fresh = !Files.exists(folder.credentials());
+        ports.write(directory.root());
+        CertificateAuthority authority = CertificateAuthority.openOrCreate(directory.pki(), Clock.systemUTC());
+        this.fresh = !Files.exists(directory.credentials());
         this.credentials =
                 fresh
-                        ? RootCredentials.generate(folder.credentials())
-                        : RootCredentials.read(folder.credentials());
-        var _ = authority.issueOnce(DevFolder.OPERATOR, List.of());
-        this.plan = new DevPlan(base, folder, ports, authority);
+                        ? RootCredentials.generate(directory.credentials())
+                        : RootCredentials.read(directory.credentials());
+        var _ = authority.issueIfAbsent(DevDirectory.OPERATOR, List.of());
+        this.plan = new DevPlan(base, directory, ports, authority);
         this.config = plan.shared();
         this.report = report;
         this.startup = new StartupWatch(this.config.kafka().waitMax(), report);
@@ -139,7 +139,7 @@ public final class DevCluster implements AutoCloseable {
  * @param reports called after each step
  * @return the manifest of the last step
  */
-    public Cut importLog(Archive archive, Consumer<LogImport.Progress> reports) throws Exception {
+    public ExportManifest importLog(Archive archive, Consumer<LogImport.Progress> reports) throws Exception {
         startBrokers();
         return new LogImport(config.kafka(), archive, reports).run();
     }
@@ -153,7 +153,7 @@ public final class DevCluster implements AutoCloseable {
                         .filter(spec -> !isChild(spec))
                         .map(RoleSpec::name)
                         .toList());
-        if (!brokersRun) {
+        if (!brokersStarted) {
             startBrokers();
         }
         try (BrokerLink broker = new BrokerLink(config.kafka(), startup)) {
@@ -176,7 +176,7 @@ public final class DevCluster implements AutoCloseable {
             start(console);
         }
         if (hasOwnDatabase()) {
-            database = DevDatabase.start(folder.database(), ports.database(), startup);
+            database = DevDatabase.start(directory.database(), ports.database(), startup);
         }
         for (String projection : names(RoleKind.PROJECTION)) {
             start(projection);
@@ -185,7 +185,7 @@ public final class DevCluster implements AutoCloseable {
             start(notifications);
         }
         awaitChildren(names(RoleKind.GATEWAY));
-        Readiness.await(config, roomiestClass().scheme().writeQuorum(), startup);
+        Readiness.await(config, readinessClass().scheme().writeQuorum(), startup);
     }
 
     private void startBrokers() throws Exception {
@@ -196,13 +196,13 @@ public final class DevCluster implements AutoCloseable {
         try (BrokerLink broker = new BrokerLink(config.kafka(), startup)) {
             broker.awaitBrokers(names(RoleKind.BROKER).size());
         }
-        brokersRun = true;
+        brokersStarted = true;
     }
 
     /**
  * Returns STANDARD, or COMPACT if there are too few nodes for it.
  */
-    private StorageClass roomiestClass() {
+    private StorageClass readinessClass() {
         return ports.nodes().size() < StorageClass.STANDARD.scheme().totalShards()
                 ? StorageClass.COMPACT
                 : StorageClass.STANDARD;
@@ -224,7 +224,7 @@ public final class DevCluster implements AutoCloseable {
     }
 
     public Path credentialsFile() {
-        return folder.credentials();
+        return directory.credentials();
     }
 
     /**
@@ -254,8 +254,8 @@ public final class DevCluster implements AutoCloseable {
     /**
  * Returns a node's data directory.
  */
-    public Path nodeFolder(String name) {
-        return folder.node(name);
+    public Path nodeDirectory(String name) {
+        return directory.node(name);
     }
 
     /**
@@ -292,7 +292,7 @@ public final class DevCluster implements AutoCloseable {
     @Override
     public void close() throws IOException {
         // closed in reverse order, each even if an earlier one fails
-        try (folder;
+        try (directory;
                 DevDatabase _ = database;
                 children) {
             local.close();
@@ -305,8 +305,8 @@ public final class DevCluster implements AutoCloseable {
                 spec.config()
                         .copy()
                         .set("metrics.port", "0", "dev")
-                        .set("metrics.targetFile", folder.metricsTarget(role).toString(), "dev");
-        Path file = folder.roleConfig(role);
+                        .set("metrics.targetFile", directory.metricsTarget(role).toString(), "dev");
+        Path file = directory.roleConfig(role);
         Files.createDirectories(file.toAbsolutePath().getParent());
         Files.writeString(file, ownMetrics.toYaml());
         List<String> javaFlags = new ArrayList<>(spec.kind().javaFlags());
@@ -316,8 +316,8 @@ public final class DevCluster implements AutoCloseable {
                         role,
                         javaFlags,
                         List.of(spec.kind().command(), "--config", file.toString()),
-                        folder.log(role),
-                        folder.pidFile(role)),
+                        directory.log(role),
+                        directory.pidFile(role)),
                 spec.kind().stage());
     }
 

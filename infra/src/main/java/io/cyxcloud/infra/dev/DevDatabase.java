@@ -2,7 +2,7 @@ package io.cyxcloud.infra.dev;
 
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.infra.OperatorException;
-import io.cyxcloud.infra.process.ProcessWork;
+import io.cyxcloud.infra.process.ProcessProgress;
 import io.cyxcloud.infra.process.StartupWatch;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
@@ -20,7 +20,7 @@ import java.util.concurrent.TimeoutException;
  */
 public final class DevDatabase implements AutoCloseable {
     /** Effectively no limit: a {@link StartupWatch} decides when recovery has stalled. */
-    private static final Duration START_MAX = Duration.ofDays(7);
+    private static final Duration START_TIMEOUT = Duration.ofDays(7);
 
     /**
      * PostgreSQL runs as a daemon and would outlive a killed cluster. This script stops it when its
@@ -36,7 +36,7 @@ public final class DevDatabase implements AutoCloseable {
             done
             """;
 
-    private static final Duration LEFTOVER_MAX = Duration.ofSeconds(20);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
     private final EmbeddedPostgres postgres;
     private final Process watchdog;
@@ -62,13 +62,13 @@ public final class DevDatabase implements AutoCloseable {
 
     /**
  * Starts the server, keeping any existing data.
- * @param folder directory for its binaries and data files
+ * @param directory directory for its binaries and data files
  */
-    static DevDatabase start(Path folder, int port, StartupWatch startup)
+    static DevDatabase start(Path directory, int port, StartupWatch startup)
             throws IOException, InterruptedException {
-        Path files = folder.resolve("files").toAbsolutePath();
+        Path files = directory.resolve("files").toAbsolutePath();
         Path pidFile = files.resolve("postmaster.pid");
-        DurableFiles.createDirectories(folder);
+        DurableFiles.createDirectories(directory);
         stopServer(pidFile);
         Process watchdog =
                 new ProcessBuilder("bash", "-c", WATCHDOG, "postgres-watchdog", pidFile.toString())
@@ -79,18 +79,18 @@ public final class DevDatabase implements AutoCloseable {
                 new FutureTask<>(
                         EmbeddedPostgres.builder()
                                         .setOverrideWorkingDirectory(
-                                                folder.toAbsolutePath().toFile())
+                                                directory.toAbsolutePath().toFile())
                                         .setDataDirectory(files)
                                         .setCleanDataDirectory(false)
                                         .setPort(port)
                                         .setServerConfig("fsync", "on") // The library disables fsync by default.
-                                        .setPGStartupWait(START_MAX)
+                                        .setPGStartupWait(START_TIMEOUT)
                                 ::start);
         Thread.ofPlatform().daemon().name("postgres-start").start(starting);
         try {
             startup.await(
                     () -> starting.isDone() ? Optional.empty() : Optional.of(progress(pidFile)));
-            syncBinaries(folder);
+            syncBinaries(directory);
             return new DevDatabase(starting.get(), watchdog);
         } catch (ExecutionException | OperatorException e) {
             abandon(starting, pidFile, watchdog);
@@ -107,7 +107,7 @@ public final class DevDatabase implements AutoCloseable {
         // a child of the server replays the write-ahead log
         return server(pidFile).stream()
                 .flatMap(ProcessHandle::children)
-                .map(ProcessWork::describe)
+                .map(ProcessProgress::describe)
                 .distinct()
                 .reduce("PostgreSQL is starting", (text, work) -> text + ", " + work);
     }
@@ -115,8 +115,8 @@ public final class DevDatabase implements AutoCloseable {
     /**
  * Syncs the binaries, which the library unpacks once without syncing.
  */
-    private static void syncBinaries(Path folder) throws IOException {
-        try (var unpacked = Files.newDirectoryStream(folder, "PG-*")) {
+    private static void syncBinaries(Path directory) throws IOException {
+        try (var unpacked = Files.newDirectoryStream(directory, "PG-*")) {
             for (Path binaries : unpacked) {
                 DurableFiles.syncTree(binaries);
             }
@@ -154,7 +154,7 @@ public final class DevDatabase implements AutoCloseable {
         // SIGINT requests a fast shutdown, which does not wait for clients.
         new ProcessBuilder("kill", "-INT", String.valueOf(pid)).inheritIO().start();
         try {
-            running.get().onExit().get(LEFTOVER_MAX.toMillis(), TimeUnit.MILLISECONDS);
+            running.get().onExit().get(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {

@@ -6,7 +6,7 @@ import io.cyxcloud.infra.broker.BrokerDisk;
 import io.cyxcloud.infra.broker.BrokerServer;
 import io.cyxcloud.infra.config.ConfigLoader;
 import io.cyxcloud.infra.config.CyxConfig;
-import io.cyxcloud.infra.pki.ClusterAuthority;
+import io.cyxcloud.infra.pki.CertificateAuthority;
 import io.cyxcloud.infra.roles.RoleKind;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
@@ -49,28 +49,28 @@ final class DevPlan {
     private static final String LOG_COPY_MAX = "1GiB";
 
     private final ConfigLoader base;
-    private final DevFolder folder;
+    private final DevDirectory directory;
     private final DevPorts ports;
-    private final ClusterAuthority authority;
+    private final CertificateAuthority authority;
 
-    DevPlan(ConfigLoader base, DevFolder folder, DevPorts ports, ClusterAuthority authority) {
-        this.folder = folder;
+    DevPlan(ConfigLoader base, DevDirectory directory, DevPorts ports, CertificateAuthority authority) {
+        this.directory = directory;
         this.ports = ports;
         this.authority = authority;
         this.base =
                 base.copy()
-                        .preset("ingest.bytesInFlightMax", BYTES_IN_FLIGHT)
-                        .preset("placement.sessionTimeout", SESSION_TIMEOUT)
+                        .setIfAbsent("ingest.bytesInFlightMax", BYTES_IN_FLIGHT)
+                        .setIfAbsent("placement.sessionTimeout", SESSION_TIMEOUT)
                         .set("kafka.bootstrapServers", ports.bootstrapServers(), ORIGIN)
                         .set("kafka.replicationFactor", String.valueOf(replicas(ports)), ORIGIN)
                         .set("broker.host", "127.0.0.1", ORIGIN)
                         .set("placement.host", "127.0.0.1", ORIGIN)
                         .set("placement.query", ports.queryServers(), ORIGIN)
                         .set("placement.standbys", standbys(ports), ORIGIN)
-                        .set("repair.dataDir", folder.state("repair").toString(), ORIGIN)
-                        .set("gateway.credentials", folder.credentials().toString(), ORIGIN)
-                        .set("ingest.keyFile", folder.keyFile().toString(), ORIGIN)
-                        .set("metrics.targetFile", folder.metricsTarget("dev").toString(), ORIGIN);
+                        .set("repair.dataDir", directory.state("repair").toString(), ORIGIN)
+                        .set("gateway.credentials", directory.credentials().toString(), ORIGIN)
+                        .set("ingest.keyFile", directory.keyFile().toString(), ORIGIN)
+                        .set("metrics.targetFile", directory.metricsTarget("dev").toString(), ORIGIN);
     }
 
     /**
@@ -92,7 +92,7 @@ final class DevPlan {
                                     "broker.controllerPort",
                                     String.valueOf(ports.controllers().get(i)),
                                     ORIGIN)
-                            .set("broker.dataDir", folder.broker(name).toString(), ORIGIN);
+                            .set("broker.dataDir", directory.broker(name).toString(), ORIGIN);
             if (ports.brokers().size() > 1) {
                 config.set("broker.voters", voters(), ORIGIN)
                         .set("broker.clusterId", clusterId(), ORIGIN);
@@ -112,10 +112,10 @@ final class DevPlan {
                                     "placement.port",
                                     String.valueOf(ports.placements().get(i)),
                                     ORIGIN)
-                            .set("placement.dataDir", folder.state(name).toString(), ORIGIN);
+                            .set("placement.dataDir", directory.state(name).toString(), ORIGIN);
             placements.add(
                     new RoleSpec(
-                            name, RoleKind.PLACEMENT, certified(config, PeerRole.PLACEMENT, name)));
+                            name, RoleKind.PLACEMENT, withCertificate(config, PeerRole.PLACEMENT, name)));
         }
         return List.copyOf(placements);
     }
@@ -129,7 +129,7 @@ final class DevPlan {
                             .set("gateway.port", String.valueOf(ports.gateways().get(i)), ORIGIN);
             gateways.add(
                     new RoleSpec(
-                            name, RoleKind.GATEWAY, certified(config, PeerRole.GATEWAY, name)));
+                            name, RoleKind.GATEWAY, withCertificate(config, PeerRole.GATEWAY, name)));
         }
         return List.copyOf(gateways);
     }
@@ -158,7 +158,7 @@ final class DevPlan {
     }
 
     private String clusterId() throws IOException {
-        Path file = folder.clusterId();
+        Path file = directory.clusterId();
         if (!Files.exists(file)) {
             DurableFiles.replace(file, BrokerServer.newClusterId() + "\n");
         }
@@ -167,7 +167,7 @@ final class DevPlan {
 
     RoleSpec repair() throws IOException {
         String name = RoleKind.REPAIR.command();
-        return new RoleSpec(name, RoleKind.REPAIR, certified(base.copy(), PeerRole.REPAIR, name));
+        return new RoleSpec(name, RoleKind.REPAIR, withCertificate(base.copy(), PeerRole.REPAIR, name));
     }
 
     /**
@@ -179,7 +179,7 @@ final class DevPlan {
                 base.copy()
                         .set("console.host", "127.0.0.1", ORIGIN)
                         .set("console.port", String.valueOf(ports.console()), ORIGIN);
-        return new RoleSpec(name, RoleKind.CONSOLE, certified(config, PeerRole.OPERATOR, name));
+        return new RoleSpec(name, RoleKind.CONSOLE, withCertificate(config, PeerRole.OPERATOR, name));
     }
 
     /**
@@ -189,7 +189,7 @@ final class DevPlan {
         return new RoleSpec(
                 RoleKind.PROJECTION.command(),
                 RoleKind.PROJECTION,
-                base.copy().preset("projection.jdbcUrl", DevDatabase.jdbcUrl(ports.database())));
+                base.copy().setIfAbsent("projection.jdbcUrl", DevDatabase.jdbcUrl(ports.database())));
     }
 
     RoleSpec notifications() {
@@ -201,7 +201,7 @@ final class DevPlan {
  */
     List<RoleSpec> nodes() throws IOException {
         List<RoleSpec> nodes = new ArrayList<>();
-        long diskBytes = Files.getFileStore(folder.root()).getTotalSpace();
+        long diskBytes = Files.getFileStore(directory.root()).getTotalSpace();
         long capacity = nodeCapacityBytes(diskBytes);
         // The nodes share a file system with the broker, and must stop filling it first.
         long freeMin =
@@ -225,13 +225,13 @@ final class DevPlan {
                                         "node.port",
                                         String.valueOf(ports.nodes().get(nodes.size())),
                                         ORIGIN)
-                                .set("node.dataDir", folder.node(id).toString(), ORIGIN)
+                                .set("node.dataDir", directory.node(id).toString(), ORIGIN)
                                 .set("node.capacity", String.valueOf(capacity), ORIGIN)
-                                .preset("node.diskFreeMin", String.valueOf(freeMin));
+                                .setIfAbsent("node.diskFreeMin", String.valueOf(freeMin));
                 if (i == 0 && dc < LOG_COPIES) {
-                    config.preset("node.logCopyMax", LOG_COPY_MAX);
+                    config.setIfAbsent("node.logCopyMax", LOG_COPY_MAX);
                 }
-                nodes.add(new RoleSpec(id, RoleKind.NODE, certified(config, PeerRole.NODE, id)));
+                nodes.add(new RoleSpec(id, RoleKind.NODE, withCertificate(config, PeerRole.NODE, id)));
             }
         }
         return List.copyOf(nodes);
@@ -248,9 +248,9 @@ final class DevPlan {
         return configured > 0 ? configured : diskBytes / ports.nodes().size();
     }
 
-    private ConfigLoader certified(ConfigLoader config, PeerRole role, String name)
+    private ConfigLoader withCertificate(ConfigLoader config, PeerRole role, String name)
             throws IOException {
-        TlsFiles files = authority.issueOnce(new PeerIdentity(role, name), List.of());
+        TlsFiles files = authority.issueIfAbsent(new PeerIdentity(role, name), List.of());
         return config.set("tls.certificate", files.certificate().toString(), ORIGIN)
                 .set("tls.key", files.key().toString(), ORIGIN)
                 .set("tls.authority", files.authority().toString(), ORIGIN);

@@ -115,42 +115,42 @@ public record DevPorts(
  * 
  * <p>On the first start, node ports that are in use are replaced by free ones. Any other port that is in use is an error.
  */
-    static DevPorts settle(CyxConfig config, Path root, Counts counts) {
-        Optional<DevPorts> kept = read(root);
-        if (kept.isPresent() && kept.get().brokers().size() != counts.brokers()) {
+    static DevPorts assign(CyxConfig config, Path root, Counts counts) {
+        Optional<DevPorts> saved = read(root);
+        if (saved.isPresent() && saved.get().brokers().size() != counts.brokers()) {
             throw new OperatorException(
                     "%s has the log of %d brokers: dev.brokers cannot be %d"
-                            .formatted(root, kept.get().brokers().size(), counts.brokers()));
+                            .formatted(root, saved.get().brokers().size(), counts.brokers()));
         }
-        if (kept.isPresent() && kept.get().nodes().size() > counts.nodes()) {
+        if (saved.isPresent() && saved.get().nodes().size() > counts.nodes()) {
             throw new OperatorException(
                     "%s has the data of %d nodes: dev.nodes cannot be %d"
-                            .formatted(root, kept.get().nodes().size(), counts.nodes()));
+                            .formatted(root, saved.get().nodes().size(), counts.nodes()));
         }
         Set<Integer> taken = new HashSet<>();
         DevPorts ports =
                 new DevPorts(
                         pick(
                                 config.gateway().port(),
-                                kept.map(DevPorts::gateways),
+                                saved.map(DevPorts::gateways),
                                 counts.gateways(),
                                 taken),
                         pick(
                                 config.broker().port(),
-                                kept.map(DevPorts::brokers),
+                                saved.map(DevPorts::brokers),
                                 counts.brokers(),
                                 taken),
                         pick(
                                 config.broker().controllerPort(),
-                                kept.map(DevPorts::controllers),
+                                saved.map(DevPorts::controllers),
                                 counts.brokers(),
                                 taken),
                         pick(
                                 config.placement().port(),
-                                kept.map(DevPorts::placements),
+                                saved.map(DevPorts::placements),
                                 counts.placements(),
                                 taken),
-                        kept.map(DevPorts::nodes)
+                        saved.map(DevPorts::nodes)
                                 .filter(all -> all.size() == counts.nodes())
                                 .orElseGet(() ->
                                         nodePorts(config.dev().nodePort(), counts.nodes(), taken)),
@@ -159,10 +159,10 @@ public record DevPorts(
         ports.requireDistinct();
         ports.nodes().forEach(taken::add);
         int console =
-                replaceable(taken, config.console().port(), kept.map(DevPorts::console).orElse(0));
+                firstFree(taken, config.console().port(), saved.map(DevPorts::console).orElse(0));
         taken.add(console);
         return ports.with(
-                console, replaceable(taken, kept.map(DevPorts::database).orElse(0), DATABASE));
+                console, firstFree(taken, saved.map(DevPorts::database).orElse(0), DATABASE));
     }
 
     private DevPorts with(int newConsole, int newDatabase) {
@@ -173,10 +173,10 @@ public record DevPorts(
     /**
  * Returns the first available preferred port, or any free port. For ports that only users need to know.
  */
-    private static int replaceable(Set<Integer> taken, int... preferred) {
-        for (int wanted : preferred) {
-            if (wanted != 0 && !taken.contains(wanted) && isFree(wanted)) {
-                return wanted;
+    private static int firstFree(Set<Integer> taken, int... preferred) {
+        for (int candidate : preferred) {
+            if (candidate != 0 && !taken.contains(candidate) && isFree(candidate)) {
+                return candidate;
             }
         }
         return free(taken);
@@ -231,12 +231,12 @@ public record DevPorts(
  * Reads a list of ports, or a single number as earlier versions wrote it.
  */
     private static List<Integer> read(JsonNode ports, String kind) {
-        JsonNode kept = ports.path(kind);
+        JsonNode saved = ports.path(kind);
         List<Integer> read = new ArrayList<>();
-        if (kept.isInt()) {
-            read.add(kept.asInt());
+        if (saved.isInt()) {
+            read.add(saved.asInt());
         }
-        kept.forEach(port -> read.add(port.asInt()));
+        saved.forEach(port -> read.add(port.asInt()));
         return read;
     }
 
@@ -264,8 +264,8 @@ public record DevPorts(
     }
 
     private static List<Integer> pick(
-            int configured, Optional<List<Integer>> kept, int count, Set<Integer> taken) {
-        List<Integer> before = kept.orElse(List.of());
+            int configured, Optional<List<Integer>> saved, int count, Set<Integer> taken) {
+        List<Integer> before = saved.orElse(List.of());
         List<Integer> picked = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             int port;
@@ -281,9 +281,9 @@ public record DevPorts(
     }
 
     private static List<Integer> nodePorts(int first, int count, Set<Integer> taken) {
-        List<Integer> wanted = IntStream.range(first, first + count).boxed().toList();
-        if (first != 0 && wanted.stream().allMatch(p -> isFree(p) && !taken.contains(p))) {
-            return wanted;
+        List<Integer> candidate = IntStream.range(first, first + count).boxed().toList();
+        if (first != 0 && candidate.stream().allMatch(p -> isFree(p) && !taken.contains(p))) {
+            return candidate;
         }
         return IntStream.range(0, count).map(_ -> free(taken)).boxed().toList();
     }

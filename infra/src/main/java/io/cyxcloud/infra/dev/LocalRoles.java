@@ -40,7 +40,7 @@ final class LocalRoles implements AutoCloseable {
     synchronized void expect(List<String> names) {
         if (!names.isEmpty()) {
             ProcessMonitor opened = monitor();
-            names.forEach(opened.vitals()::expect);
+            names.forEach(opened.healthChecks()::expect);
         }
     }
 

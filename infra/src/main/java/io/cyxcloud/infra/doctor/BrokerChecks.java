@@ -4,11 +4,11 @@ import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.log.LogUnavailableException;
-import io.cyxcloud.events.object.ObjectCommand.NoteTime;
+import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.CommandId;
-import io.cyxcloud.infra.broker.AdminAnswers;
+import io.cyxcloud.infra.broker.AdminFutures;
 import io.cyxcloud.infra.broker.BrokerLink;
 import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.doctor.Diagnosis.Grade;
@@ -27,10 +27,10 @@ import org.apache.kafka.common.KafkaException;
  * Checks the brokers, the topics, that the log accepts writes, and that the brokers' clocks match the local clock. It appends idle ticks, as metadata does. Blocking.
  */
 public final class BrokerChecks {
-    static final Duration CLOCKS_APART_MAX = Duration.ofMillis(500);
+    static final Duration CLOCK_SKEW_MAX = Duration.ofMillis(500);
 
     private static final String CLIENT_ID = "cyxcloud-doctor";
-    private static final int ANSWER_MAX_MS = 5_000;
+    private static final int REQUEST_TIMEOUT_MS = 5_000;
     private static final EventLog.Limits LIMITS =
             new EventLog.Limits(0, 1 << 20, Duration.ofSeconds(5), Duration.ofSeconds(10));
 
@@ -48,7 +48,7 @@ public final class BrokerChecks {
     public List<Diagnosis> run() throws InterruptedException {
         List<Diagnosis> found = new ArrayList<>();
         try (Admin admin = admin()) {
-            int brokers = AdminAnswers.get(admin.describeCluster().nodes()).size();
+            int brokers = AdminFutures.get(admin.describeCluster().nodes()).size();
             found.add(Diagnosis.ok("brokers", brokers + " reachable at " + kafka.bootstrapServers()));
             List<Diagnosis> topics = TopicChecks.run(admin);
             found.addAll(topics);
@@ -74,9 +74,9 @@ public final class BrokerChecks {
                                 "client.id",
                                 CLIENT_ID,
                                 "request.timeout.ms",
-                                ANSWER_MAX_MS,
+                                REQUEST_TIMEOUT_MS,
                                 "default.api.timeout.ms",
-                                ANSWER_MAX_MS)));
+                                REQUEST_TIMEOUT_MS)));
     }
 
     /**
@@ -86,17 +86,17 @@ public final class BrokerChecks {
         String topic = Topics.OBJECT_COMMANDS.name();
         Map<Integer, Integer> partitionByLeader = new TreeMap<>();
         for (TopicDescription commands :
-                AdminAnswers.get(admin.describeTopics(List.of(topic)).allTopicNames()).values()) {
+                AdminFutures.get(admin.describeTopics(List.of(topic)).allTopicNames()).values()) {
             commands.partitions()
                     .forEach(one ->
                             partitionByLeader.putIfAbsent(one.leader().id(), one.partition()));
         }
         try (EventLog log = new EventLog(kafka, CLIENT_ID, LIMITS)) {
-            long apartMs = 0;
+            long skewMs = 0;
             for (int partition : partitionByLeader.values()) {
-                apartMs = Math.max(apartMs, apartMs(log, partition));
+                skewMs = Math.max(skewMs, skewMs(log, partition));
             }
-            return clocks(apartMs);
+            return clocks(skewMs);
         } catch (ExecutionException | LogUnavailableException e) {
             return Diagnosis.problem(
                     "log",
@@ -105,31 +105,31 @@ public final class BrokerChecks {
         }
     }
 
-    private static long apartMs(EventLog log, int partition)
+    private static long skewMs(EventLog log, int partition)
             throws InterruptedException, ExecutionException {
-        NoteTime command = new NoteTime(new CommandId(UUID.randomUUID()));
+        IdleTick command = new IdleTick(new CommandId(UUID.randomUUID()));
         long beforeMs = System.currentTimeMillis();
         LogPosition at =
                 log.append(Topics.OBJECT_COMMANDS, partition, RecordKeys.ofText("time"), command)
                         .get();
         long afterMs = System.currentTimeMillis();
         long stampedMs = log.times().find(Topics.OBJECT_COMMANDS, at).orElse(afterMs);
-        return apart(beforeMs, stampedMs, afterMs);
+        return distanceOutside(beforeMs, stampedMs, afterMs);
     }
 
     /**
  * Returns how far a timestamp lies outside an interval, in ms.
  */
-    static long apart(long beforeMs, long stampedMs, long afterMs) {
+    static long distanceOutside(long beforeMs, long stampedMs, long afterMs) {
         return Math.max(0, Math.max(beforeMs - stampedMs, stampedMs - afterMs));
     }
 
-    static Diagnosis clocks(long apartMs) {
-        return apartMs <= CLOCKS_APART_MAX.toMillis()
+    static Diagnosis clocks(long skewMs) {
+        return skewMs <= CLOCK_SKEW_MAX.toMillis()
                 ? Diagnosis.ok("clocks", "the log accepts records, and the brokers' clocks match this machine's")
                 : Diagnosis.warning(
                         "clocks",
-                        "the brokers' clocks differ from this machine's by %,d ms".formatted(apartMs),
+                        "the brokers' clocks differ from this machine's by %,d ms".formatted(skewMs),
                         "synchronize the clocks of all machines (chrony, systemd-timesyncd): leases and history depend on them");
     }
 }

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * Checks the expiry of the configured certificates and of those in the CA's directory.
  */
 public final class CertificateChecks {
-    static final Duration LEFT_MIN = Duration.ofDays(30);
+    static final Duration VALIDITY_MIN = Duration.ofDays(30);
 
     private CertificateChecks() {}
 
@@ -29,16 +29,16 @@ public final class CertificateChecks {
         if (!config.gateway().tlsCertificate().isEmpty()) {
             files.add(Path.of(config.gateway().tlsCertificate()));
         }
-        files.addAll(beside(config.tls().authority()));
+        files.addAll(siblingCertificates(config.tls().authority()));
         List<Diagnosis> found = new ArrayList<>();
-        Instant first = Instant.MAX;
+        Instant earliestExpiry = Instant.MAX;
         for (Path file : files) {
             try {
                 X509Certificate certificate = PemFiles.readCertificate(file);
-                Instant end = certificate.getNotAfter().toInstant();
-                first = end.isBefore(first) ? end : first;
-                if (end.isBefore(now.plus(LEFT_MIN))) {
-                    found.add(ending(file, end, now));
+                Instant expiry = certificate.getNotAfter().toInstant();
+                earliestExpiry = expiry.isBefore(earliestExpiry) ? expiry : earliestExpiry;
+                if (expiry.isBefore(now.plus(VALIDITY_MIN))) {
+                    found.add(expiring(file, expiry, now));
                 }
             } catch (IOException e) {
                 found.add(
@@ -52,23 +52,23 @@ public final class CertificateChecks {
                 ? List.of(
                         Diagnosis.ok(
                                 "certificates",
-                                files.size() + " are valid, the first expires at " + first))
+                                files.size() + " are valid, the first expires at " + earliestExpiry))
                 : List.copyOf(found);
     }
 
-    static Diagnosis ending(Path file, Instant end, Instant now) {
+    static Diagnosis expiring(Path file, Instant expiry, Instant now) {
         String advice = "issue a new one with 'cyxcloud pki issue'; running processes reload the file";
-        return end.isBefore(now)
-                ? Diagnosis.problem("certificates", file + " expired at " + end, advice)
-                : Diagnosis.warning("certificates", file + " expires at " + end, advice);
+        return expiry.isBefore(now)
+                ? Diagnosis.problem("certificates", file + " expired at " + expiry, advice)
+                : Diagnosis.warning("certificates", file + " expires at " + expiry, advice);
     }
 
-    private static List<Path> beside(Path authority) {
-        Path folder = authority.toAbsolutePath().getParent();
-        if (folder == null || !Files.isDirectory(folder)) {
+    private static List<Path> siblingCertificates(Path authority) {
+        Path directory = authority.toAbsolutePath().getParent();
+        if (directory == null || !Files.isDirectory(directory)) {
             return List.of();
         }
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> file.toString().endsWith(".crt")).toList();
         } catch (IOException e) {
             return List.of(); // The configured certificates are still checked.

@@ -1,7 +1,7 @@
 package io.cyxcloud.infra.doctor;
 
 import io.cyxcloud.events.log.LogUnavailableException;
-import io.cyxcloud.infra.broker.AdminAnswers;
+import io.cyxcloud.infra.broker.AdminFutures;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,7 @@ public final class DurabilityCheck {
 
     private static final List<String> INTERNAL =
             List.of("__consumer_offsets", "__transaction_state");
-    private static final Pattern OURS = Pattern.compile("cyx\\..*|cyx-.*-changelog");
+    private static final Pattern CYXCLOUD_TOPICS = Pattern.compile("cyx\\..*|cyx-.*-changelog");
     private static final int NAMES_SHOWN_MAX = 3;
 
     private DurabilityCheck() {}
@@ -40,14 +40,14 @@ public final class DurabilityCheck {
     public static Diagnosis run(Admin admin) throws InterruptedException {
         try {
             Collection<String> present =
-                    AdminAnswers.get(
+                    AdminFutures.get(
                             admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
             List<String> topics =
                     present.stream()
-                            .filter(name -> INTERNAL.contains(name) || OURS.matcher(name).matches())
+                            .filter(name -> INTERNAL.contains(name) || CYXCLOUD_TOPICS.matcher(name).matches())
                             .toList();
             List<String> brokers =
-                    AdminAnswers.get(admin.describeCluster().nodes()).stream()
+                    AdminFutures.get(admin.describeCluster().nodes()).stream()
                             .map(Node::idString)
                             .toList();
             Map<String, ConfigEntry> byTopic =
@@ -56,7 +56,7 @@ public final class DurabilityCheck {
                     read(admin, ConfigResource.Type.BROKER, brokers, BROKER_SETTING);
             // Kafka creates its internal topics on first use, with the brokers' defaults
             INTERNAL.forEach(name -> byTopic.putIfAbsent(name, new ConfigEntry(TOPIC_SETTING, "")));
-            return judge(byTopic, byBroker);
+            return evaluate(byTopic, byBroker);
         } catch (LogUnavailableException e) {
             return Diagnosis.warning(
                     SUBJECT,
@@ -72,7 +72,7 @@ public final class DurabilityCheck {
  * @param byTopic {@code flush.messages} by topic name
  * @param byBroker {@code log.flush.interval.messages} by broker id
  */
-    static Diagnosis judge(Map<String, ConfigEntry> byTopic, Map<String, ConfigEntry> byBroker) {
+    static Diagnosis evaluate(Map<String, ConfigEntry> byTopic, Map<String, ConfigEntry> byBroker) {
         TreeSet<String> brokers = new TreeSet<>();
         byBroker.forEach((id, entry) -> {
             if (!EVERY_RECORD.equals(entry.value())) {
@@ -108,11 +108,11 @@ public final class DurabilityCheck {
                 single ? Diagnosis.Grade.PROBLEM : Diagnosis.Grade.WARNING,
                 SUBJECT,
                 "a power cut of %s loses acknowledged writes; not synced: %s"
-                        .formatted(single ? "the broker" : "all brokers at once", shown(unsynced)),
+                        .formatted(single ? "the broker" : "all brokers at once", abbreviate(unsynced)),
                 advice.build().collect(Collectors.joining("; ")));
     }
 
-    private static String shown(List<String> names) {
+    private static String abbreviate(List<String> names) {
         return names.size() <= NAMES_SHOWN_MAX
                 ? String.join(", ", names)
                 : "%s and %d more topics"
@@ -130,7 +130,7 @@ public final class DurabilityCheck {
         List<ConfigResource> resources =
                 names.stream().map(name -> new ConfigResource(type, name)).toList();
         Map<String, ConfigEntry> entries = new TreeMap<>();
-        AdminAnswers.get(admin.describeConfigs(resources).all())
+        AdminFutures.get(admin.describeConfigs(resources).all())
                 .forEach((described, config) -> {
                     ConfigEntry entry = config.get(setting);
                     entries.put(

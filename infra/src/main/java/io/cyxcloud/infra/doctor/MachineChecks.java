@@ -24,30 +24,30 @@ public final class MachineChecks {
     static final long OPEN_FILES_MIN = 16_384;
 
     private static final long FREE_BYTES_MIN = 1L << 30;
-    private static final double FREE_PART_MIN = 0.1;
+    private static final double FREE_FRACTION_MIN = 0.1;
     private static final double GIB = 1L << 30;
 
     private MachineChecks() {}
 
     /**
  * Runs the checks.
- * @param folders data directories; those that do not exist are skipped
+ * @param directories data directories; those that do not exist are skipped
  */
-    public static List<Diagnosis> run(List<Path> folders) {
+    public static List<Diagnosis> run(List<Path> directories) {
         List<Diagnosis> found = new ArrayList<>();
         found.add(java());
         if (ManagementFactory.getOperatingSystemMXBean()
                 instanceof UnixOperatingSystemMXBean system) {
             found.add(openFiles(system.getMaxFileDescriptorCount()));
         }
-        found.addAll(disks(folders));
+        found.addAll(disks(directories));
         return found;
     }
 
     /**
  * Returns the data directories of all roles in a configuration.
  */
-    public static List<Path> folders(CyxConfig config) {
+    public static List<Path> directories(CyxConfig config) {
         return Stream.concat(
                         Stream.of(
                                 config.broker().dataDir(),
@@ -72,48 +72,48 @@ public final class MachineChecks {
                         "raise the limit to 65536: 'ulimit -Hn', LimitNOFILE= in a systemd unit, or /etc/security/limits.conf");
     }
 
-    private static List<Diagnosis> disks(List<Path> folders) {
+    private static List<Diagnosis> disks(List<Path> directories) {
         Map<FileStore, Path> disks = new LinkedHashMap<>();
         List<Diagnosis> found = new ArrayList<>();
-        for (Path folder : folders) {
-            if (Files.exists(folder)) {
+        for (Path directory : directories) {
+            if (Files.exists(directory)) {
                 try {
-                    disks.putIfAbsent(Files.getFileStore(folder), folder);
+                    disks.putIfAbsent(Files.getFileStore(directory), directory);
                 } catch (IOException e) {
-                    found.add(unreadable(folder, e));
+                    found.add(unreadable(directory, e));
                 }
             }
         }
-        disks.forEach((disk, folder) -> {
+        disks.forEach((disk, directory) -> {
             try {
-                found.add(disk(folder, disk.getUsableSpace(), disk.getTotalSpace()));
+                found.add(disk(directory, disk.getUsableSpace(), disk.getTotalSpace()));
             } catch (IOException e) {
-                found.add(unreadable(folder, e));
+                found.add(unreadable(directory, e));
             }
         });
         return found;
     }
 
-    private static Diagnosis unreadable(Path folder, IOException failure) {
+    private static Diagnosis unreadable(Path directory, IOException failure) {
         return Diagnosis.problem(
                 "disk",
-                folder + " is not accessible: " + failure.getMessage(),
+                directory + " is not accessible: " + failure.getMessage(),
                 "check that its disk is mounted and healthy");
     }
 
-    static Diagnosis disk(Path folder, long freeBytes, long totalBytes) {
+    static Diagnosis disk(Path directory, long freeBytes, long totalBytes) {
         String finding =
                 String.format(
                         Locale.ROOT,
                         "%s has %.1f of %.1f GiB free",
-                        folder,
+                        directory,
                         freeBytes / GIB,
                         totalBytes / GIB);
         String advice = "free disk space, or add nodes and brokers with their own disks";
         if (freeBytes < FREE_BYTES_MIN) {
             return Diagnosis.problem("disk", finding, advice);
         }
-        return freeBytes < totalBytes * FREE_PART_MIN
+        return freeBytes < totalBytes * FREE_FRACTION_MIN
                 ? Diagnosis.warning("disk", finding, advice)
                 : Diagnosis.ok("disk", finding);
     }

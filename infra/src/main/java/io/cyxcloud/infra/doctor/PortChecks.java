@@ -17,17 +17,17 @@ public final class PortChecks {
 
     /**
  * Runs the check.
- * @param runs whether the cluster's broker is reachable
+ * @param running whether the cluster's broker is reachable
  */
-    public static List<Diagnosis> run(DevPorts ports, boolean runs) {
+    public static List<Diagnosis> run(DevPorts ports, boolean running) {
         Map<Integer, String> names = new LinkedHashMap<>();
         ports.gateways().forEach(port -> names.put(port, "gateway.port"));
         ports.placements().forEach(port -> names.put(port, "placement.port"));
         ports.nodes().forEach(port -> names.put(port, "dev.nodePort"));
         List<Diagnosis> found = new ArrayList<>();
         names.forEach((port, setting) -> {
-            if (listens(port) != runs) {
-                found.add(wrong(port, setting, runs));
+            if (listens(port) != running) {
+                found.add(problem(port, setting, running));
             }
         });
         return found.isEmpty()
@@ -35,12 +35,12 @@ public final class PortChecks {
                         Diagnosis.ok(
                                 "ports",
                                 names.size()
-                                        + (runs ? " are listening" : " are free")))
+                                        + (running ? " are listening" : " are free")))
                 : List.copyOf(found);
     }
 
-    static Diagnosis wrong(int port, String setting, boolean runs) {
-        return runs
+    static Diagnosis problem(int port, String setting, boolean running) {
+        return running
                 ? Diagnosis.problem(
                         "ports",
                         "nothing listens on %d (%s)".formatted(port, setting),

@@ -2,7 +2,7 @@ package io.cyxcloud.infra.doctor;
 
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.infra.broker.AdminAnswers;
+import io.cyxcloud.infra.broker.AdminFutures;
 import io.cyxcloud.infra.broker.TopicDefinition;
 import io.cyxcloud.infra.doctor.Diagnosis.Grade;
 import java.util.ArrayList;
@@ -25,21 +25,21 @@ final class TopicChecks {
     /**
  * Settings for which a wrong value loses records.
  */
-    private static final Set<String> GRAVE =
+    private static final Set<String> DATA_LOSS_SETTINGS =
             Set.of("retention.ms", "retention.bytes", "cleanup.policy");
 
     private TopicChecks() {}
 
     static List<Diagnosis> run(Admin admin) throws InterruptedException {
-        Set<String> there = AdminAnswers.get(admin.listTopics().names());
-        if (there.contains(TopicDefinition.IMPORT_UNFINISHED)) {
+        Set<String> existing = AdminFutures.get(admin.listTopics().names());
+        if (existing.contains(TopicDefinition.IMPORT_UNFINISHED)) {
             return List.of(
                     Diagnosis.problem(
                             "topics",
                             "a log import is running or was interrupted",
-                            "if no import is running: " + TopicDefinition.BEGIN_ANEW));
+                            "if no import is running: " + TopicDefinition.RETRY_IMPORT_ADVICE));
         }
-        List<String> missing = NAMES.stream().filter(name -> !there.contains(name)).toList();
+        List<String> missing = NAMES.stream().filter(name -> !existing.contains(name)).toList();
         if (!missing.isEmpty()) {
             return List.of(
                     Diagnosis.problem(
@@ -47,27 +47,27 @@ final class TopicChecks {
                             missing.size() + " are missing: " + String.join(", ", missing),
                             "create them with 'cyxcloud topics create'"));
         }
-        List<Diagnosis> found = found(admin);
+        List<Diagnosis> found = checkTopics(admin);
         return found.isEmpty()
                 ? List.of(
                         Diagnosis.ok("topics", NAMES.size() + " exist with the expected settings"))
                 : found;
     }
 
-    private static List<Diagnosis> found(Admin admin) throws InterruptedException {
+    private static List<Diagnosis> checkTopics(Admin admin) throws InterruptedException {
         Map<String, TopicDescription> described =
-                AdminAnswers.get(admin.describeTopics(NAMES).allTopicNames());
+                AdminFutures.get(admin.describeTopics(NAMES).allTopicNames());
         Map<ConfigResource, Config> settings =
-                AdminAnswers.get(
+                AdminFutures.get(
                         admin.describeConfigs(NAMES.stream().map(TopicChecks::resource).toList())
                                 .all());
         List<Diagnosis> found = new ArrayList<>();
         for (Topic<?> topic : Topics.ALL) {
             TopicDescription one = described.get(topic.name());
-            Config set = settings.get(resource(topic.name()));
-            if (one != null && set != null) {
+            Config config = settings.get(resource(topic.name()));
+            if (one != null && config != null) {
                 found.addAll(replicas(one));
-                found.addAll(settings(topic, one.partitions().getFirst().replicas().size(), set));
+                found.addAll(settings(topic, one.partitions().getFirst().replicas().size(), config));
             }
         }
         return found;
@@ -102,24 +102,24 @@ final class TopicChecks {
     /**
  * Compares a topic's settings with those of a new topic with the same replication factor.
  */
-    static List<Diagnosis> settings(Topic<?> topic, int replicas, Config set) {
+    static List<Diagnosis> settings(Topic<?> topic, int replicas, Config config) {
         List<Diagnosis> found = new ArrayList<>();
         TopicDefinition.settings(topic, replicas)
-                .forEach((name, wanted) -> {
-                    ConfigEntry entry = set.get(name);
-                    if (entry != null && !wanted.equals(entry.value())) {
-                        found.add(wrong(topic, entry, wanted));
+                .forEach((name, expected) -> {
+                    ConfigEntry entry = config.get(name);
+                    if (entry != null && !expected.equals(entry.value())) {
+                        found.add(mismatch(topic, entry, expected));
                     }
                 });
         return found;
     }
 
-    private static Diagnosis wrong(Topic<?> topic, ConfigEntry entry, String wanted) {
+    private static Diagnosis mismatch(Topic<?> topic, ConfigEntry entry, String expected) {
         return new Diagnosis(
-                GRAVE.contains(entry.name()) ? Grade.PROBLEM : Grade.WARNING,
+                DATA_LOSS_SETTINGS.contains(entry.name()) ? Grade.PROBLEM : Grade.WARNING,
                 "topics",
-                "%s: %s is %s, not %s".formatted(topic, entry.name(), entry.value(), wanted),
+                "%s: %s is %s, not %s".formatted(topic, entry.name(), entry.value(), expected),
                 "kafka-configs.sh --alter --topic %s --add-config %s=%s"
-                        .formatted(topic, entry.name(), wanted));
+                        .formatted(topic, entry.name(), expected));
     }
 }

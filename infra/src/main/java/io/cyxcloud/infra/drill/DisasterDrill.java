@@ -4,22 +4,22 @@ import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.query.AppliedPosition;
 import io.cyxcloud.events.query.PartitionDigest;
 import io.cyxcloud.infra.archive.Archive;
-import io.cyxcloud.infra.archive.ArchiveFolder;
+import io.cyxcloud.infra.archive.ArchiveDirectory;
 import io.cyxcloud.infra.archive.LogExport;
-import io.cyxcloud.infra.archive.core.Cut;
+import io.cyxcloud.infra.archive.core.ExportManifest;
 import io.cyxcloud.infra.broker.BrokerLink;
 import io.cyxcloud.infra.config.ConfigLoader;
 import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.dev.DevCluster;
-import io.cyxcloud.infra.dev.DevFolder;
-import io.cyxcloud.infra.process.FolderTree;
+import io.cyxcloud.infra.dev.DevDirectory;
+import io.cyxcloud.infra.process.DirectoryTree;
 import io.cyxcloud.infra.roles.ProcessContext;
 import io.cyxcloud.infra.roles.RoleKind;
 import io.cyxcloud.infra.s3client.Credentials;
 import io.cyxcloud.infra.s3client.S3Bucket;
-import io.cyxcloud.infra.salvage.FolderTarget;
+import io.cyxcloud.infra.salvage.DirectoryTarget;
 import io.cyxcloud.infra.salvage.Salvage;
-import io.cyxcloud.infra.salvage.Salvage.Wanted;
+import io.cyxcloud.infra.salvage.Salvage.Selection;
 import io.cyxcloud.ingest.seal.FileKeyProvider;
 import io.cyxcloud.ingest.seal.KeyRing;
 import io.cyxcloud.placement.replay.Replay;
@@ -45,7 +45,7 @@ public final class DisasterDrill {
     /**
  * Files that survive the disaster: shards, keys, certificates and ports.
  */
-    private static final List<String> KEPT =
+    private static final List<String> SURVIVING_FILES =
             List.of("nodes", "keys", "pki", "credentials", "dev.yaml", "lock", "logs");
 
     private final ConfigLoader settings;
@@ -53,43 +53,43 @@ public final class DisasterDrill {
     private final Path scratch;
     private final Archive archive;
     private final int objectCount;
-    private final Consumer<String> says;
+    private final Consumer<String> progress;
 
     /**
  * Creates a drill.
  * @param settings the cluster's configuration
  * @param scratch a new directory
  * @param objectCount objects to write before the disaster
- * @param says receives progress messages, one line at a time
+ * @param progress receives progress messages, one line at a time
  */
     public DisasterDrill(
             ConfigLoader settings,
             Path scratch,
             Archive archive,
             int objectCount,
-            Consumer<String> says) {
+            Consumer<String> progress) {
         this.data = scratch.resolve("data");
         this.settings = settings.copy().set("dev.dataDir", data.toString(), "drill");
         this.scratch = scratch;
         this.archive = archive;
         this.objectCount = objectCount;
-        this.says = says;
+        this.progress = progress;
     }
 
     /**
  * The cluster's contents before the disaster.
  */
-    private record Before(
-            DrillObjects objects, DrillObjects late, Cut exported, List<PartitionDigest> digests) {}
+    private record Baseline(
+            DrillObjects objects, DrillObjects late, ExportManifest exported, List<PartitionDigest> digests) {}
 
     /**
  * Runs the drill.
  */
     public DrillReport run() throws Exception {
-        says.accept("starting a cluster in " + data);
-        Before before;
+        progress.accept("starting a cluster in " + data);
+        Baseline before;
         long disasterMs;
-        try (DevCluster cluster = DevCluster.prepare(settings, says);
+        try (DevCluster cluster = DevCluster.prepare(settings, progress);
                 S3Bucket bucket = bucket(cluster)) {
             cluster.start();
             before = write(cluster, bucket);
@@ -97,26 +97,26 @@ public final class DisasterDrill {
         }
         destroy();
         DrillReport.Salvaged salvaged = salvage(before);
-        says.accept("destroyed the brokers and state stores; kept: " + String.join(", ", KEPT));
-        long beganNs = System.nanoTime();
-        try (DevCluster cluster = DevCluster.prepare(settings, says);
+        progress.accept("destroyed the brokers and state stores; kept: " + String.join(", ", SURVIVING_FILES));
+        long recoveryStartNs = System.nanoTime();
+        try (DevCluster cluster = DevCluster.prepare(settings, progress);
                 S3Bucket bucket = bucket(cluster)) {
-            Cut last = cluster.importLog(archive, _ -> {});
-            final long importedMs = sinceMs(beganNs);
-            says.accept("imported %,d records in %d ms".formatted(last.recordsSoFar(), importedMs));
+            ExportManifest last = cluster.importLog(archive, _ -> {});
+            final long importedMs = sinceMs(recoveryStartNs);
+            progress.accept("imported %,d records in %d ms".formatted(last.recordsSoFar(), importedMs));
             List<PartitionDigest> digests = replay(cluster, new ReplayEnd.Now(), "after");
             long startNs = System.nanoTime();
             cluster.start();
             var _ = bucket.get(before.objects().first());
             final long startedMs = sinceMs(startNs);
-            says.accept("all roles started after another %d ms; reading all objects".formatted(startedMs));
-            List<String> lost = before.late().wrong(bucket::get);
+            progress.accept("all roles started after another %d ms; reading all objects".formatted(startedMs));
+            List<String> lost = before.late().mismatches(bucket::get);
             exportAgain(cluster);
             return new DrillReport(
                     before.objects().count(),
                     before.objects().bytes(),
                     last.recordsSoFar(),
-                    before.objects().wrong(bucket::get),
+                    before.objects().mismatches(bucket::get),
                     before.late().count(),
                     before.late().count() - lost.size(),
                     DrillReport.differences(before.digests(), digests),
@@ -127,39 +127,39 @@ public final class DisasterDrill {
         }
     }
 
-    private Before write(DevCluster cluster, S3Bucket bucket) throws Exception {
+    private Baseline write(DevCluster cluster, S3Bucket bucket) throws Exception {
         bucket.create();
         DrillObjects objects = new DrillObjects();
-        Cut exported;
+        ExportManifest exported;
         try (LogExport export = new LogExport(access(cluster), archive, _ -> {})) {
             objects.write(bucket, "first", objectCount / 2);
             var _ = export.run();
             objects.write(bucket, "second", objectCount - objectCount / 2);
             exported = export.run().orElseThrow();
         }
-        says.accept(
+        progress.accept(
                 "wrote %d objects, exported %,d records"
                         .formatted(objects.count(), exported.recordsSoFar()));
-        List<PartitionDigest> digests = replay(cluster, behind(exported), "before");
+        List<PartitionDigest> digests = replay(cluster, replayEndAfter(exported), "before");
         DrillObjects late = new DrillObjects();
         late.write(bucket, "late", LATE_OBJECTS);
-        return new Before(objects, late, exported, digests);
+        return new Baseline(objects, late, exported, digests);
     }
 
     /**
  * Recovers the objects from the nodes' disks alone, as if there were no export.
  */
-    private DrillReport.Salvaged salvage(Before before) throws IOException, InterruptedException {
-        Path folder = scratch.resolve("salvaged");
-        KeyRing keys = FileKeyProvider.open(DevFolder.keyFile(data));
-        try (Salvage salvage = new Salvage(List.of(data.resolve("nodes")), keys, says)) {
-            var _ = salvage.run(new Wanted(Set.of(BUCKET), false), new FolderTarget(folder));
+    private DrillReport.Salvaged salvage(Baseline before) throws IOException, InterruptedException {
+        Path directory = scratch.resolve("salvaged");
+        KeyRing keys = FileKeyProvider.open(DevDirectory.keyFile(data));
+        try (Salvage salvage = new Salvage(List.of(data.resolve("nodes")), keys, progress)) {
+            var _ = salvage.run(new Selection(Set.of(BUCKET), false), new DirectoryTarget(directory));
         }
         List<String> wrong = new ArrayList<>();
         int count = 0;
         for (DrillObjects written : List.of(before.objects(), before.late())) {
             count += written.count();
-            wrong.addAll(written.wrong(key -> read(folder.resolve(BUCKET).resolve(key))));
+            wrong.addAll(written.mismatches(key -> read(directory.resolve(BUCKET).resolve(key))));
         }
         return new DrillReport.Salvaged(count, wrong);
     }
@@ -172,17 +172,17 @@ public final class DisasterDrill {
  * Exports the new brokers' log to a new location.
  */
     private void exportAgain(DevCluster cluster) throws IOException, InterruptedException {
-        Archive anew = new ArchiveFolder(scratch.resolve("export-after"));
-        try (LogExport export = new LogExport(access(cluster), anew, _ -> {})) {
+        Archive newArchive = new ArchiveDirectory(scratch.resolve("export-after"));
+        try (LogExport export = new LogExport(access(cluster), newArchive, _ -> {})) {
             var _ = export.run();
         }
     }
 
     private void destroy() throws IOException {
-        try (Stream<Path> there = Files.list(data)) {
-            for (Path one : there.toList()) {
-                if (!KEPT.contains(one.getFileName().toString())) {
-                    FolderTree.delete(one);
+        try (Stream<Path> entries = Files.list(data)) {
+            for (Path one : entries.toList()) {
+                if (!SURVIVING_FILES.contains(one.getFileName().toString())) {
+                    DirectoryTree.delete(one);
                 }
             }
         }
@@ -202,7 +202,7 @@ public final class DisasterDrill {
                 .run(end);
     }
 
-    private static ReplayEnd behind(Cut exported) {
+    private static ReplayEnd replayEndAfter(ExportManifest exported) {
         List<AppliedPosition> positions = new ArrayList<>();
         exported.ends()
                 .forEach((topic, ends) -> {
@@ -210,7 +210,7 @@ public final class DisasterDrill {
                         positions.add(new AppliedPosition(topic, p, ends.get(p) - 1));
                     }
                 });
-        return new ReplayEnd.Behind(positions);
+        return new ReplayEnd.AfterPositions(positions);
     }
 
     private static CyxConfig config(DevCluster cluster) {
@@ -229,7 +229,7 @@ public final class DisasterDrill {
         return BrokerLink.access(config(cluster).kafka());
     }
 
-    private static long sinceMs(long beganNs) {
-        return (System.nanoTime() - beganNs) / 1_000_000;
+    private static long sinceMs(long recoveryStartNs) {
+        return (System.nanoTime() - recoveryStartNs) / 1_000_000;
     }
 }

@@ -56,25 +56,25 @@ final class DrillObjects {
     /**
  * A source from which objects are read back.
  */
-    interface Copy {
+    interface ObjectSource {
         Optional<byte[]> get(String key) throws IOException, InterruptedException;
     }
 
     /**
  * Returns the keys of the objects that are missing or have different bytes.
  */
-    List<String> wrong(Copy copy) throws IOException, InterruptedException {
-        List<String> wrong = new ArrayList<>();
+    List<String> mismatches(ObjectSource copy) throws IOException, InterruptedException {
+        List<String> mismatches = new ArrayList<>();
         for (Map.Entry<String, Written> one : written.entrySet()) {
-            boolean back =
+            boolean matches =
                     copy.get(one.getKey())
                             .filter(read -> Arrays.equals(read, content(one.getValue())))
                             .isPresent();
-            if (!back) {
-                wrong.add(one.getKey());
+            if (!matches) {
+                mismatches.add(one.getKey());
             }
         }
-        return wrong;
+        return mismatches;
     }
 
     private static byte[] content(Written one) {

@@ -49,7 +49,7 @@ public record DrillReport(
     /**
  * Returns whether the import restored everything exported and the salvage recovered every object.
  */
-    public boolean isWhole() {
+    public boolean isFullyRecovered() {
         return wrongObjects.isEmpty() && differences.isEmpty() && salvaged.wrong().isEmpty();
     }
 

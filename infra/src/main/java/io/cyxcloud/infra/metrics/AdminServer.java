@@ -36,34 +36,34 @@ final class AdminServer implements AutoCloseable {
         System.setProperty("sun.net.httpserver.maxRspTime", "30");
     }
 
-    private record Answer(int status, String type, String text) {}
+    private record AdminResponse(int status, String type, String text) {}
 
     private final HttpServer server;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    private final Semaphore room = new Semaphore(REQUESTS_IN_FLIGHT_MAX);
+    private final Semaphore permits = new Semaphore(REQUESTS_IN_FLIGHT_MAX);
 
     /**
  * Starts the server, which is listening when the constructor returns.
  * @param port 0 selects a free port
  * @throws BindException if the address cannot be bound
  */
-    AdminServer(String host, int port, Meters meters, Vitals vitals) throws IOException {
+    AdminServer(String host, int port, ProcessMeters meters, HealthChecks health) throws IOException {
         server = HttpServer.create(new InetSocketAddress(host, port), BACKLOG);
         server.setExecutor(threads);
-        answer("/metrics", () -> new Answer(200, Meters.CONTENT_TYPE, meters.scrape()));
-        answer(
+        route("/metrics", () -> new AdminResponse(200, ProcessMeters.CONTENT_TYPE, meters.scrape()));
+        route(
                 "/healthz",
                 () ->
-                        vitals.failure()
-                                .map(why -> new Answer(503, PLAIN, why + "\n"))
-                                .orElse(new Answer(200, PLAIN, "alive\n")));
-        answer(
+                        health.failure()
+                                .map(reason -> new AdminResponse(503, PLAIN, reason + "\n"))
+                                .orElse(new AdminResponse(200, PLAIN, "alive\n")));
+        route(
                 "/readyz",
                 () -> {
-                    Map<String, String> complaints = vitals.complaints();
-                    return complaints.isEmpty()
-                            ? new Answer(200, PLAIN, "ready\n")
-                            : new Answer(503, PLAIN, lines(complaints));
+                    Map<String, String> problems = health.problems();
+                    return problems.isEmpty()
+                            ? new AdminResponse(200, PLAIN, "ready\n")
+                            : new AdminResponse(503, PLAIN, lines(problems));
                 });
         server.start();
     }
@@ -78,23 +78,23 @@ final class AdminServer implements AutoCloseable {
         threads.shutdownNow();
     }
 
-    private static String lines(Map<String, String> complaints) {
-        return complaints.entrySet().stream()
+    private static String lines(Map<String, String> problems) {
+        return problems.entrySet().stream()
                 .map(one -> one.getKey() + ": " + one.getValue() + "\n")
                 .collect(Collectors.joining());
     }
 
-    private void answer(String path, Supplier<Answer> question) {
+    private void route(String path, Supplier<AdminResponse> handler) {
         server.createContext(
                 path,
                 exchange -> {
                     try (exchange) {
                         if (!exchange.getRequestURI().getPath().equals(path)) {
-                            send(exchange, new Answer(404, PLAIN, "/metrics, /healthz, /readyz\n"));
+                            send(exchange, new AdminResponse(404, PLAIN, "/metrics, /healthz, /readyz\n"));
                         } else if (!exchange.getRequestMethod().equals("GET")) {
-                            send(exchange, new Answer(405, PLAIN, "GET\n"));
+                            send(exchange, new AdminResponse(405, PLAIN, "GET\n"));
                         } else {
-                            send(exchange, found(question));
+                            send(exchange, invoke(handler));
                         }
                     } catch (IOException e) {
                         LOG.debug("failed to respond to {}: {}", path, e.toString());
@@ -102,24 +102,24 @@ final class AdminServer implements AutoCloseable {
                 });
     }
 
-    private Answer found(Supplier<Answer> question) {
-        if (!room.tryAcquire()) {
-            return new Answer(503, PLAIN, "too many concurrent requests\n");
+    private AdminResponse invoke(Supplier<AdminResponse> handler) {
+        if (!permits.tryAcquire()) {
+            return new AdminResponse(503, PLAIN, "too many concurrent requests\n");
         }
         try {
-            return question.get();
+            return handler.get();
         } catch (RuntimeException e) {
             LOG.error("metrics or health request failed", e);
-            return new Answer(500, PLAIN, e + "\n");
+            return new AdminResponse(500, PLAIN, e + "\n");
         } finally {
-            room.release();
+            permits.release();
         }
     }
 
-    private static void send(HttpExchange exchange, Answer answer) throws IOException {
-        byte[] body = answer.text.getBytes(StandardCharsets.UTF_8);
-        exchange.getResponseHeaders().set("Content-Type", answer.type);
-        exchange.sendResponseHeaders(answer.status, body.length);
+    private static void send(HttpExchange exchange, AdminResponse response) throws IOException {
+        byte[] body = response.text.getBytes(StandardCharsets.UTF_8);
+        exchange.getResponseHeaders().set("Content-Type", response.type);
+        exchange.sendResponseHeaders(response.status, body.length);
         exchange.getResponseBody().write(body);
     }
 }

@@ -5,8 +5,8 @@ import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.infra.status.core.ClusterStatus;
 import io.cyxcloud.infra.status.core.NodeStatus;
-import io.cyxcloud.infra.status.core.Redundancy;
-import io.cyxcloud.infra.status.core.Verdict;
+import io.cyxcloud.infra.status.core.RedundancySummary;
+import io.cyxcloud.infra.status.core.HealthVerdict;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.MultiGauge.Row;
 import io.micrometer.core.instrument.Tags;
@@ -25,8 +25,8 @@ public final class ClusterMeters {
     private final MultiGauge nodes;
     private final MultiGauge nodeUsed;
     private final MultiGauge nodeCapacity;
-    private volatile Verdict.State state = Verdict.State.UNAVAILABLE;
-    private volatile @Nullable ClusterStatus seen;
+    private volatile HealthVerdict.State state = HealthVerdict.State.UNAVAILABLE;
+    private volatile @Nullable ClusterStatus latest;
 
     public ClusterMeters(MeterGroup group) {
         group.gauge(
@@ -35,18 +35,18 @@ public final class ClusterMeters {
                 Tags.empty(),
                 () -> state.exitStatus());
         this.chunks =
-                group.table(
+                group.multiGauge(
                         "cyxcloud.cluster.chunks",
                         "Chunks by storage class, available shards and state");
-        this.nodes = group.table("cyxcloud.cluster.nodes", "Nodes by health");
-        this.nodeUsed = group.table("cyxcloud.cluster.node.used.bytes", "Bytes on each node");
+        this.nodes = group.multiGauge("cyxcloud.cluster.nodes", "Nodes by health");
+        this.nodeUsed = group.multiGauge("cyxcloud.cluster.node.used.bytes", "Bytes on each node");
         this.nodeCapacity =
-                group.table("cyxcloud.cluster.node.capacity.bytes", "Bytes each node may store");
+                group.multiGauge("cyxcloud.cluster.node.capacity.bytes", "Bytes each node may store");
         for (AlertKind kind : AlertKind.values()) {
             group.gauge(
                     "cyxcloud.cluster.alerts",
                     "Active alerts by kind; 'cyxcloud status' shows their messages",
-                    Tags.of("kind", MeterGroup.text(kind)),
+                    Tags.of("kind", MeterGroup.labelValue(kind)),
                     () -> alertCount(kind));
         }
         gauge(
@@ -75,52 +75,52 @@ public final class ClusterMeters {
     /**
  * Updates the metrics from a status poll.
  */
-    public void seen(ClusterStatus status) {
-        seen = status;
+    public void update(ClusterStatus status) {
+        latest = status;
         state = status.verdict().state();
-        Redundancy redundancy = status.redundancy();
+        RedundancySummary redundancy = status.redundancy();
         chunks.register(redundancy == null ? List.of() : rows(redundancy), true);
         List<Row<?>> health = new ArrayList<>();
         for (NodeHealth one : NodeHealth.values()) {
             long count = status.nodes().stream().filter(n -> n.info().health() == one).count();
-            health.add(Row.of(Tags.of("health", MeterGroup.text(one)), count));
+            health.add(Row.of(Tags.of("health", MeterGroup.labelValue(one)), count));
         }
         nodes.register(health, true);
-        nodeUsed.register(ofNodes(status, NodeStatus::usedBytes), true);
-        nodeCapacity.register(ofNodes(status, NodeStatus::capacityBytes), true);
+        nodeUsed.register(nodeRows(status, NodeStatus::usedBytes), true);
+        nodeCapacity.register(nodeRows(status, NodeStatus::capacityBytes), true);
     }
 
     /**
  * Clears the metrics after a failed poll.
  */
-    public void unseen() {
-        seen = null;
-        state = Verdict.State.UNAVAILABLE;
+    public void clear() {
+        latest = null;
+        state = HealthVerdict.State.UNAVAILABLE;
         for (MultiGauge table : List.of(chunks, nodes, nodeUsed, nodeCapacity)) {
             table.register(List.of(), true);
         }
     }
 
     private double alertCount(AlertKind kind) {
-        ClusterStatus status = seen;
+        ClusterStatus status = latest;
         return status == null
                 ? Double.NaN
                 : (double) status.alerts().stream().filter(alert -> alert.kind() == kind).count();
     }
 
     private void gauge(
-            MeterGroup group, String name, String about, ToDoubleFunction<ClusterStatus> value) {
+            MeterGroup group, String name, String description, ToDoubleFunction<ClusterStatus> value) {
         group.gauge(
                 "cyxcloud.cluster." + name,
-                about,
+                description,
                 Tags.empty(),
                 () -> {
-                    ClusterStatus status = seen;
+                    ClusterStatus status = latest;
                     return status == null ? Double.NaN : value.applyAsDouble(status);
                 });
     }
 
-    private static List<Row<?>> ofNodes(ClusterStatus status, ToDoubleFunction<NodeStatus> value) {
+    private static List<Row<?>> nodeRows(ClusterStatus status, ToDoubleFunction<NodeStatus> value) {
         return status.nodes().stream()
                 .filter(node -> node.heartbeat() != null)
                 .<Row<?>>map(node ->
@@ -130,16 +130,16 @@ public final class ClusterMeters {
                 .toList();
     }
 
-    private static List<Row<?>> rows(Redundancy redundancy) {
+    private static List<Row<?>> rows(RedundancySummary redundancy) {
         Map<Tags, Long> counts = new LinkedHashMap<>();
-        for (Redundancy.OfClass one : redundancy.classes()) {
+        for (RedundancySummary.ClassLevels one : redundancy.classes()) {
             for (ChunkCount level : one.levels()) {
                 Tags tags =
                         Tags.of(
                                 "class",
                                 level.storageClass(),
                                 "left",
-                                String.valueOf(level.leftCount()),
+                                String.valueOf(level.availableCount()),
                                 "state",
                                 state(level));
                 counts.merge(tags, level.chunkCount(), Long::sum);
@@ -151,7 +151,7 @@ public final class ClusterMeters {
     }
 
     private static String state(ChunkCount level) {
-        if (level.leftCount() == level.shardCount()) {
+        if (level.availableCount() == level.shardCount()) {
             return "whole";
         }
         if (level.settling()) {

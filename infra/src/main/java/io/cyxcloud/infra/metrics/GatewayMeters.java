@@ -20,16 +20,16 @@ public final class GatewayMeters implements RequestListener {
  */
     private static final String NO_OPERATION = "none";
 
-    private record Ended(String operation, String outcome) {}
+    private record RequestLabels(String operation, String outcome) {}
 
-    private final Family<Ended, Timer> requests;
-    private final Family<String, Counter> errors;
+    private final MeterFamily<RequestLabels, Timer> requests;
+    private final MeterFamily<String, Counter> errors;
     private final Counter received;
     private final Counter sent;
 
     public GatewayMeters(MeterGroup group) {
         this.requests =
-                new Family<>(ended ->
+                new MeterFamily<>(ended ->
                         group.timer(
                                 "cyxcloud.s3.requests",
                                 "S3 request latency, from the request headers to the last response byte",
@@ -39,13 +39,13 @@ public final class GatewayMeters implements RequestListener {
                                         "outcome",
                                         ended.outcome)));
         this.errors =
-                new Family<>(code ->
+                new MeterFamily<>(code ->
                         group.counter(
                                 "cyxcloud.s3.errors",
                                 "S3 error responses, by error code",
                                 Tags.of("code", code)));
-        this.received = group.bytes("cyxcloud.s3.received", "Bytes received in S3 requests", Tags.empty());
-        this.sent = group.bytes("cyxcloud.s3.sent", "Bytes sent in S3 responses", Tags.empty());
+        this.received = group.byteCounter("cyxcloud.s3.received", "Bytes received in S3 requests", Tags.empty());
+        this.sent = group.byteCounter("cyxcloud.s3.sent", "Bytes sent in S3 responses", Tags.empty());
         var _ =
                 errors.of(
                         S3Error.SLOW_DOWN
@@ -56,7 +56,7 @@ public final class GatewayMeters implements RequestListener {
  * Registers the counter of lost access log records.
  */
     public static void watch(MeterGroup group, AccessLog log) {
-        group.total(
+        group.functionCounter(
                 "cyxcloud.s3.access.records.lost",
                 "Access log records that could not be written to cyx.access-log",
                 Tags.empty(),
@@ -96,8 +96,8 @@ public final class GatewayMeters implements RequestListener {
     }
 
     @Override
-    public void ended(AccessRecord request) {
-        requests.of(new Ended(request.operation(), outcome(request)))
+    public void onCompleted(AccessRecord request) {
+        requests.of(new RequestLabels(request.operation(), outcome(request)))
                 .record(request.durationUs(), TimeUnit.MICROSECONDS);
         if (!request.errorCode().isEmpty()) {
             errors.of(request.errorCode()).increment();
@@ -107,7 +107,7 @@ public final class GatewayMeters implements RequestListener {
     }
 
     private static String outcome(AccessRecord request) {
-        if (request.cutOff()) {
+        if (request.responseIncomplete()) {
             return "cut_off";
         }
         return request.status() >= 500

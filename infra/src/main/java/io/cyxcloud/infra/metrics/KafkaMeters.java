@@ -72,31 +72,31 @@ final class KafkaMeters {
     }
 
     private static void sum(
-            MeterGroup group, String name, String about, String beans, String attribute) {
-        gauge(group, name, about, () -> read(beans, attribute, Double::sum));
+            MeterGroup group, String name, String description, String beans, String attribute) {
+        gauge(group, name, description, () -> read(beans, attribute, Double::sum));
     }
 
     /**
  * Registers the maximum of a millisecond attribute, converted to seconds.
  */
     private static void slowest(
-            MeterGroup group, String name, String about, String beans, String attribute) {
-        gauge(group, name, about, () -> read(beans, attribute, Math::max) / 1_000);
+            MeterGroup group, String name, String description, String beans, String attribute) {
+        gauge(group, name, description, () -> read(beans, attribute, Math::max) / 1_000);
     }
 
-    private static void gauge(MeterGroup group, String name, String about, Supplier<Number> value) {
-        group.gauge("cyxcloud.kafka." + name, about, Tags.empty(), value);
+    private static void gauge(MeterGroup group, String name, String description, Supplier<Number> value) {
+        group.gauge("cyxcloud.kafka." + name, description, Tags.empty(), value);
     }
 
     /**
  * Aggregates an attribute over all matching clients. Clients without a value count as 0.
  */
-    private static double read(String beans, String attribute, DoubleBinaryOperator together) {
+    private static double read(String beans, String attribute, DoubleBinaryOperator combiner) {
         MBeanServer server = ManagementFactory.getPlatformMBeanServer();
         double all = 0;
         try {
             for (ObjectName client : server.queryNames(new ObjectName(beans), null)) {
-                all = together.applyAsDouble(all, value(server, client, attribute));
+                all = combiner.applyAsDouble(all, value(server, client, attribute));
             }
             return all;
         } catch (JMException e) {

@@ -48,7 +48,7 @@ public final class MeterGroup implements AutoCloseable {
     private final List<Runnable> beforeScrapes;
     private final Queue<Meter> meters = new ConcurrentLinkedQueue<>();
     private final Queue<Runnable> refreshers = new ConcurrentLinkedQueue<>();
-    private final Queue<MultiGauge> tables = new ConcurrentLinkedQueue<>();
+    private final Queue<MultiGauge> multiGauges = new ConcurrentLinkedQueue<>();
 
     MeterGroup(MeterRegistry registry, List<Runnable> beforeScrapes) {
         this.registry = registry;
@@ -58,37 +58,37 @@ public final class MeterGroup implements AutoCloseable {
     /**
  * Converts an enum constant to a label value, for example NOT_OWNER to {@code not_owner}.
  */
-    static String text(Enum<?> constant) {
+    static String labelValue(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT);
     }
 
-    Counter counter(String name, String about, Tags tags) {
-        return kept(Counter.builder(name).description(about).tags(tags).register(registry));
+    Counter counter(String name, String description, Tags tags) {
+        return track(Counter.builder(name).description(description).tags(tags).register(registry));
     }
 
-    Counter bytes(String name, String about, Tags tags) {
-        return kept(
+    Counter byteCounter(String name, String description, Tags tags) {
+        return track(
                 Counter.builder(name)
-                        .description(about)
+                        .description(description)
                         .baseUnit("bytes")
                         .tags(tags)
                         .register(registry));
     }
 
-    void gauge(String name, String about, Tags tags, Supplier<Number> value) {
+    void gauge(String name, String description, Tags tags, Supplier<Number> value) {
         var _ =
-                kept(
+                track(
                         Gauge.builder(name, value)
-                                .description(about)
+                                .description(description)
                                 .tags(tags)
                                 .strongReference(true)
                                 .register(registry));
     }
 
-    Timer timer(String name, String about, Tags tags) {
-        return kept(
+    Timer timer(String name, String description, Tags tags) {
+        return track(
                 Timer.builder(name)
-                        .description(about)
+                        .description(description)
                         .tags(tags)
                         .serviceLevelObjectives(BUCKETS)
                         .register(registry));
@@ -97,20 +97,20 @@ public final class MeterGroup implements AutoCloseable {
     /**
  * Registers a gauge whose label combinations change over time.
  */
-    MultiGauge table(String name, String about) {
-        MultiGauge table = MultiGauge.builder(name).description(about).register(registry);
-        tables.add(table);
-        return table;
+    MultiGauge multiGauge(String name, String description) {
+        MultiGauge multiGauge = MultiGauge.builder(name).description(description).register(registry);
+        multiGauges.add(multiGauge);
+        return multiGauge;
     }
 
     /**
  * Registers a counter whose value is maintained elsewhere.
  */
-    void total(String name, String about, Tags tags, ToDoubleFunction<MeterGroup> value) {
+    void functionCounter(String name, String description, Tags tags, ToDoubleFunction<MeterGroup> value) {
         var _ =
-                kept(
+                track(
                         FunctionCounter.builder(name, this, value)
-                                .description(about)
+                                .description(description)
                                 .tags(tags)
                                 .register(registry));
     }
@@ -126,11 +126,11 @@ public final class MeterGroup implements AutoCloseable {
     @Override
     public void close() {
         beforeScrapes.removeAll(refreshers);
-        tables.forEach(table -> table.register(List.of(), true));
+        multiGauges.forEach(multiGauge -> multiGauge.register(List.of(), true));
         meters.forEach(registry::remove);
     }
 
-    private <T extends Meter> T kept(T meter) {
+    private <T extends Meter> T track(T meter) {
         meters.add(meter);
         return meter;
     }

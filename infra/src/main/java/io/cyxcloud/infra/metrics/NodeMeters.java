@@ -20,29 +20,29 @@ import org.jspecify.annotations.Nullable;
  * Records a storage node's shard operations and disk usage.
  */
 public final class NodeMeters implements OperationListener {
-    private record Ended(ShardOperation operation, @Nullable ShardFailure failure) {}
+    private record OperationLabels(ShardOperation operation, @Nullable ShardFailure failure) {}
 
     private final Tags node;
-    private final Family<Ended, Timer> operations;
+    private final MeterFamily<OperationLabels, Timer> operations;
     private final Counter written;
     private final Counter read;
 
     public NodeMeters(MeterGroup group, NodeId node) {
         this.node = Tags.of("node", node.value());
         this.operations =
-                new Family<>(ended ->
+                new MeterFamily<>(ended ->
                         group.timer(
                                 "cyxcloud.node.operations",
                                 "Shard operation latency, excluding network time",
                                 this.node.and(
                                         "operation",
-                                        MeterGroup.text(ended.operation),
+                                        MeterGroup.labelValue(ended.operation),
                                         "outcome",
                                         ended.failure == null
                                                 ? "done"
-                                                : MeterGroup.text(ended.failure))));
-        this.written = group.bytes("cyxcloud.node.written", "Shard bytes written", this.node);
-        this.read = group.bytes("cyxcloud.node.read", "Shard bytes read", this.node);
+                                                : MeterGroup.labelValue(ended.failure))));
+        this.written = group.byteCounter("cyxcloud.node.written", "Shard bytes written", this.node);
+        this.read = group.byteCounter("cyxcloud.node.read", "Shard bytes read", this.node);
     }
 
     /**
@@ -70,28 +70,28 @@ public final class NodeMeters implements OperationListener {
                             case EngineHealth.Degraded _ -> 1;
                             case EngineHealth.Failed _ -> 2;
                         });
-        group.total(
+        group.functionCounter(
                 "cyxcloud.node.corrupt.shards",
                 "Corrupt shards found by scrubbing",
                 node,
                 _ -> running.disks().engines().stream().mapToLong(ShardEngine::corruptCount).sum());
-        refusals(group, running, "busy", ServerStats::requestsBusy);
-        refusals(group, running, "role", ServerStats::requestsRefused);
-        refusals(group, running, "stalled", ServerStats::requestsStalled);
-        refusals(
+        rejections(group, running, "busy", ServerStats::requestsBusy);
+        rejections(group, running, "role", ServerStats::requestsRejected);
+        rejections(group, running, "stalled", ServerStats::requestsStalled);
+        rejections(
                 group,
                 running,
                 "handshake",
-                stats -> stats.peersRefused().values().stream().mapToLong(Long::longValue).sum());
+                stats -> stats.peersRejected().values().stream().mapToLong(Long::longValue).sum());
     }
 
     @Override
-    public void ended(
+    public void onCompleted(
             ShardOperation operation,
             @Nullable ShardFailure failure,
             long shardBytes,
             long durationNs) {
-        operations.of(new Ended(operation, failure)).record(durationNs, TimeUnit.NANOSECONDS);
+        operations.of(new OperationLabels(operation, failure)).record(durationNs, TimeUnit.NANOSECONDS);
         switch (operation) {
             case PUT -> written.increment((double) shardBytes);
             case GET, VERIFY -> read.increment((double) shardBytes);
@@ -103,12 +103,12 @@ public final class NodeMeters implements OperationListener {
         group.gauge("cyxcloud.node." + name, about, node, value);
     }
 
-    private void refusals(
+    private void rejections(
             MeterGroup group,
             StorageNode running,
             String reason,
             ToLongFunction<ServerStats> count) {
-        group.total(
+        group.functionCounter(
                 "cyxcloud.node.refused",
                 "Requests and connections rejected before any disk access, by reason",
                 node.and("reason", reason),

@@ -15,23 +15,23 @@ import java.util.concurrent.TimeUnit;
  * Records a metadata instance's query latency and the progress of its folds.
  */
 public final class PlacementMeters implements QueryListener {
-    private static final Duration PROGRESS_MAX = Duration.ofSeconds(1);
+    private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(1);
 
-    private record Answered(Class<?> question, Outcome outcome) {}
+    private record QueryLabels(Class<?> query, Outcome outcome) {}
 
-    private final Family<Answered, Timer> queries;
+    private final MeterFamily<QueryLabels, Timer> queries;
 
     public PlacementMeters(MeterGroup group) {
         this.queries =
-                new Family<>(answered ->
+                new MeterFamily<>(answered ->
                         group.timer(
                                 "cyxcloud.metadata.queries",
                                 "Metadata query latency, including the wait for the fold to catch up with the log",
                                 Tags.of(
                                         "question",
-                                        answered.question.getSimpleName(),
+                                        answered.query.getSimpleName(),
                                         "outcome",
-                                        MeterGroup.text(answered.outcome))));
+                                        MeterGroup.labelValue(answered.outcome))));
     }
 
     /**
@@ -39,39 +39,39 @@ public final class PlacementMeters implements QueryListener {
  */
     public static void watch(MeterGroup group, PlacementService service) {
         MultiGauge applied =
-                group.table(
+                group.multiGauge(
                         "cyxcloud.metadata.applied.offset",
                         "Last applied offset of each partition that this instance serves");
-        MultiGauge behind =
-                group.table(
+        MultiGauge lag =
+                group.multiGauge(
                         "cyxcloud.metadata.behind.records",
                         "Records in the log that the partition has not yet applied");
         group.beforeScrape(() -> {
-            List<PartitionProgress> progress = service.progress(PROGRESS_MAX);
+            List<PartitionProgress> progress = service.progress(PROGRESS_TIMEOUT);
             applied.register(
                     progress.stream()
-                            .map(one -> MultiGauge.Row.of(tags(one), one.appliedOffset()))
+                            .map(partition -> MultiGauge.Row.of(tags(partition), partition.appliedOffset()))
                             .toList(),
                     true);
-            behind.register(
+            lag.register(
                     progress.stream()
-                            .map(one -> MultiGauge.Row.of(tags(one), one.behindCount()))
+                            .map(partition -> MultiGauge.Row.of(tags(partition), partition.lagRecords()))
                             .toList(),
                     true);
         });
     }
 
     @Override
-    public void answered(
-            Class<? extends MetadataQuery> question, Outcome outcome, long durationNs) {
-        queries.of(new Answered(question, outcome)).record(durationNs, TimeUnit.NANOSECONDS);
+    public void onQueryCompleted(
+            Class<? extends MetadataQuery> query, Outcome outcome, long durationNs) {
+        queries.of(new QueryLabels(query, outcome)).record(durationNs, TimeUnit.NANOSECONDS);
     }
 
-    private static Tags tags(PartitionProgress one) {
+    private static Tags tags(PartitionProgress partition) {
         return Tags.of(
                 "table",
-                MeterGroup.text(one.table()),
+                MeterGroup.labelValue(partition.table()),
                 "partition",
-                String.valueOf(one.partition()));
+                String.valueOf(partition.partition()));
     }
 }

@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 public final class ProcessMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessMonitor.class);
 
-    private final Meters meters = new Meters();
-    private final Vitals vitals = new Vitals();
+    private final ProcessMeters meters = new ProcessMeters();
+    private final HealthChecks healthChecks = new HealthChecks();
     private @Nullable AdminServer server;
     private @Nullable Path targetFile;
 
@@ -30,27 +30,27 @@ public final class ProcessMonitor implements AutoCloseable {
     /**
  * Creates a monitor that opens no port, for short-lived commands.
  */
-    public static ProcessMonitor silent() {
+    public static ProcessMonitor withoutServer() {
         return new ProcessMonitor();
     }
 
     /**
  * Starts serving on the configured address.
  * @param kind the role that this process runs, or {@code dev}
- * @param usualPort the port to use if none is configured; if it is taken, any free port is used
+ * @param defaultPort the port to use if none is configured; if it is taken, any free port is used
  * @throws OperatorException if the configured address cannot be bound
  */
-    public static ProcessMonitor serve(CyxConfig.Metrics config, String kind, int usualPort) {
+    public static ProcessMonitor serve(CyxConfig.Metrics config, String kind, int defaultPort) {
         ProcessMonitor monitor = new ProcessMonitor();
         try {
-            AdminServer server = monitor.listen(config, usualPort);
+            AdminServer server = monitor.listen(config, defaultPort);
             monitor.server = server;
             monitor.meters.watchProcess();
             InetSocketAddress address = server.address();
             LOG.info("metrics on http://{}:{}/metrics", config.host(), address.getPort());
             if (!config.targetFile().toString().isEmpty()) {
                 monitor.targetFile = config.targetFile().toAbsolutePath();
-                tell(monitor.targetFile, config.host() + ":" + address.getPort(), kind);
+                writeTargetFile(monitor.targetFile, config.host() + ":" + address.getPort(), kind);
             }
             return monitor;
         } catch (IOException e) {
@@ -61,12 +61,12 @@ public final class ProcessMonitor implements AutoCloseable {
         }
     }
 
-    public Meters meters() {
+    public ProcessMeters meters() {
         return meters;
     }
 
-    public Vitals vitals() {
-        return vitals;
+    public HealthChecks healthChecks() {
+        return healthChecks;
     }
 
     @Override
@@ -84,22 +84,22 @@ public final class ProcessMonitor implements AutoCloseable {
         meters.close();
     }
 
-    private AdminServer listen(CyxConfig.Metrics config, int usualPort) throws IOException {
+    private AdminServer listen(CyxConfig.Metrics config, int defaultPort) throws IOException {
         if (config.port() != 0) {
-            return new AdminServer(config.host(), config.port(), meters, vitals);
+            return new AdminServer(config.host(), config.port(), meters, healthChecks);
         }
         try {
-            return new AdminServer(config.host(), usualPort, meters, vitals);
+            return new AdminServer(config.host(), defaultPort, meters, healthChecks);
         } catch (BindException e) {
-            LOG.debug("port {} is taken", usualPort, e);
-            return new AdminServer(config.host(), 0, meters, vitals);
+            LOG.debug("port {} is taken", defaultPort, e);
+            return new AdminServer(config.host(), 0, meters, healthChecks);
         }
     }
 
     /**
  * Atomically writes a Prometheus file-based service discovery target.
  */
-    private static void tell(Path file, String address, String kind) throws IOException {
+    private static void writeTargetFile(Path file, String address, String kind) throws IOException {
         ObjectMapper json = new ObjectMapper();
         ObjectNode group = json.createObjectNode();
         group.putArray("targets").add(address);

@@ -12,15 +12,15 @@ public final class ProjectionMeters {
 
     /**
  * Registers the lag gauge.
- * @param behindCount the lag in records; empty if unknown, which is exported as NaN
+ * @param lag the lag in records; empty if unknown, which is exported as NaN
  */
-    public static void watch(MeterGroup group, Supplier<OptionalLong> behindCount) {
+    public static void watch(MeterGroup group, Supplier<OptionalLong> lag) {
         group.gauge(
                 "cyxcloud.projection.behind.records",
                 "Records in the log that are not yet applied to the PostgreSQL tables; NaN if unknown",
                 Tags.empty(),
                 () -> {
-                    OptionalLong known = behindCount.get();
+                    OptionalLong known = lag.get();
                     return known.isPresent() ? known.getAsLong() : Double.NaN;
                 });
     }

@@ -1,7 +1,7 @@
 package io.cyxcloud.infra.metrics;
 
 import io.cyxcloud.shardstore.relay.Relay;
-import io.cyxcloud.shardstore.relay.RelayRefusal;
+import io.cyxcloud.shardstore.relay.RelayRejection;
 import io.micrometer.core.instrument.Tags;
 
 /**
@@ -24,22 +24,22 @@ public final class RelayMeters {
                 "Open relayed connections to storage nodes",
                 Tags.empty(),
                 () -> relay.stats().connectionCount());
-        group.total(
+        group.functionCounter(
                 "cyxcloud.relay.passed.bytes",
                 "Bytes forwarded, by direction",
                 Tags.of("direction", "to_node"),
                 _ -> relay.stats().bytesToNodes());
-        group.total(
+        group.functionCounter(
                 "cyxcloud.relay.passed.bytes",
                 "Bytes forwarded, by direction",
                 Tags.of("direction", "from_node"),
                 _ -> relay.stats().bytesFromNodes());
-        for (RelayRefusal reason : RelayRefusal.values()) {
-            group.total(
+        for (RelayRejection reason : RelayRejection.values()) {
+            group.functionCounter(
                     "cyxcloud.relay.refused",
                     "Connections that the relay rejected, by reason",
-                    Tags.of("reason", MeterGroup.text(reason)),
-                    _ -> relay.stats().refused(reason));
+                    Tags.of("reason", MeterGroup.labelValue(reason)),
+                    _ -> relay.stats().rejected(reason));
         }
     }
 }

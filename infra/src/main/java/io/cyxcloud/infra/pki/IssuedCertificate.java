@@ -11,14 +11,14 @@ import java.time.Instant;
  * @param revoked whether the certificate is on the revocation list
  */
 public record IssuedCertificate(
-        PeerIdentity holder, BigInteger serial, Instant notAfter, boolean revoked) {
+        PeerIdentity subject, BigInteger serial, Instant notAfter, boolean revoked) {
     private static final String SEPARATOR = "\t";
 
     /**
  * Formats a line of the issuance record. The line omits the revocation status.
  */
     String line() {
-        return String.join(SEPARATOR, serial.toString(16), notAfter.toString(), holder.toString());
+        return String.join(SEPARATOR, serial.toString(16), notAfter.toString(), subject.toString());
     }
 
     /**
@@ -37,6 +37,6 @@ public record IssuedCertificate(
     }
 
     IssuedCertificate withRevoked(boolean now) {
-        return new IssuedCertificate(holder, serial, notAfter, now);
+        return new IssuedCertificate(subject, serial, notAfter, now);
     }
 }

@@ -25,15 +25,15 @@ import java.util.Set;
 public final class PemFiles {
     private static final int LINE_CHARS = 64;
 
-    private static final Set<PosixFilePermission> OWNER_FOLDER =
+    private static final Set<PosixFilePermission> OWNER_ONLY_DIRECTORY =
             PosixFilePermissions.fromString("rwx------");
 
     private PemFiles() {}
 
-    static void createPrivateFolder(Path folder) throws IOException {
-        if (!Files.isDirectory(folder)) {
+    static void createPrivateDirectory(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
             DurableFiles.createDirectories(
-                    folder, PosixFilePermissions.asFileAttribute(OWNER_FOLDER));
+                    directory, PosixFilePermissions.asFileAttribute(OWNER_ONLY_DIRECTORY));
         }
     }
 

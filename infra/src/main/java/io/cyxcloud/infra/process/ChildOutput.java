@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChildOutput {
     private static final String ERROR_PREFIX = "cyxcloud: ";
-    private static final Duration DRAIN_MAX = Duration.ofSeconds(1);
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(1);
 
     private final Thread copier;
     private volatile boolean started;
@@ -35,7 +35,7 @@ final class ChildOutput {
     /** The fatal error that the child printed. Call it after the child has exited. */
     Optional<String> error() {
         try {
-            var _ = copier.join(DRAIN_MAX);
+            var _ = copier.join(DRAIN_TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Runs a role in a separate JVM with this process's class path. The child exits when it is closed or when this process ends for any reason. Thread-safe.
  */
 public final class ChildProcess implements AutoCloseable {
-    private static final Duration ORDERLY_MAX = Duration.ofSeconds(8);
+    private static final Duration GRACEFUL_STOP_TIMEOUT = Duration.ofSeconds(8);
 
     /**
  * Describes a child process.
@@ -39,7 +39,7 @@ public final class ChildProcess implements AutoCloseable {
         }
     }
 
-    private static final List<String> ALWAYS =
+    private static final List<String> COMMON_JVM_FLAGS =
             List.of(
                     "--add-modules=jdk.incubator.vector",
                     "--enable-native-access=ALL-UNNAMED",
@@ -60,7 +60,7 @@ public final class ChildProcess implements AutoCloseable {
     public static final String STARTED = "cyxcloud: started";
 
     /** A killed process that is blocked on a disk may not end; stopping then goes on without it. */
-    private static final Duration KILLED_MAX = Duration.ofSeconds(5);
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
 
@@ -81,7 +81,7 @@ public final class ChildProcess implements AutoCloseable {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.add(marker(spec.pidFile()));
-        command.addAll(ALWAYS);
+        command.addAll(COMMON_JVM_FLAGS);
         command.addAll(spec.javaFlags());
         command.addAll(List.of("-cp", System.getProperty("java.class.path")));
         command.add("io.cyxcloud.infra.CyxCloud");
@@ -139,7 +139,7 @@ public final class ChildProcess implements AutoCloseable {
                         .map(process -> process.destroyForcibly().onExit())
                         .toArray(CompletableFuture<?>[]::new);
         CompletableFuture.allOf(exits)
-                .completeOnTimeout(null, KILLED_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                .completeOnTimeout(null, KILL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }
 
@@ -148,10 +148,10 @@ public final class ChildProcess implements AutoCloseable {
     }
 
     /**
- * Describes the child's progress so far; see {@link ProcessWork}.
+ * Describes the child's progress so far; see {@link ProcessProgress}.
  */
-    String work() {
-        return ProcessWork.describe(process.toHandle());
+    String describeProgress() {
+        return ProcessProgress.describe(process.toHandle());
     }
 
     public Spec spec() {
@@ -182,7 +182,7 @@ public final class ChildProcess implements AutoCloseable {
     /**
  * Requests a graceful stop without waiting for it.
  */
-    public void askToStop() {
+    public void requestStop() {
         try {
             process.getOutputStream().close();
         } catch (IOException e) {
@@ -195,9 +195,9 @@ public final class ChildProcess implements AutoCloseable {
  */
     @Override
     public void close() {
-        askToStop();
+        requestStop();
         try {
-            if (!process.waitFor(ORDERLY_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!process.waitFor(GRACEFUL_STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 kill();
             }
             Files.deleteIfExists(spec.pidFile());

@@ -97,8 +97,8 @@ public final class Precedence {
     }
 
     private static List<Long> threads() {
-        try (Stream<Path> folders = Files.list(Path.of("/proc/self/task"))) {
-            return folders.map(one -> Long.valueOf(one.getFileName().toString())).toList();
+        try (Stream<Path> directories = Files.list(Path.of("/proc/self/task"))) {
+            return directories.map(one -> Long.valueOf(one.getFileName().toString())).toList();
         } catch (IOException e) {
             return List.of(); // not Linux
         }

@@ -33,22 +33,22 @@ public final class StartupWatch {
         Optional<String> pending() throws InterruptedException;
     }
 
-    private final Duration stallMax;
+    private final Duration stallTimeout;
     private final Consumer<String> report;
     private final LongSupplier clockNs;
 
     /**
      * Creates a watch.
      *
-     * @param stallMax how long a step may go without progress ({@code kafka.waitMax})
+     * @param stallTimeout how long a step may go without progress ({@code kafka.waitMax})
      * @param report receives one line for the operator every few seconds
      */
-    public StartupWatch(Duration stallMax, Consumer<String> report) {
-        this(stallMax, report, System::nanoTime);
+    public StartupWatch(Duration stallTimeout, Consumer<String> report) {
+        this(stallTimeout, report, System::nanoTime);
     }
 
-    StartupWatch(Duration stallMax, Consumer<String> report, LongSupplier clockNs) {
-        this.stallMax = stallMax;
+    StartupWatch(Duration stallTimeout, Consumer<String> report, LongSupplier clockNs) {
+        this.stallTimeout = stallTimeout;
         this.report = report;
         this.clockNs = clockNs;
     }
@@ -60,24 +60,24 @@ public final class StartupWatch {
      */
     public void await(Step step) throws InterruptedException {
         SequencedSet<String> seen = new LinkedHashSet<>();
-        long beganNs = clockNs.getAsLong();
-        long progressNs = beganNs;
-        long reportedNs = beganNs;
+        long startNs = clockNs.getAsLong();
+        long progressNs = startNs;
+        long reportedNs = startNs;
         for (Optional<String> state = step.pending(); state.isPresent(); state = step.pending()) {
             long nowNs = clockNs.getAsLong();
             if (seen.add(state.get()) && seen.size() > 1) {
                 progressNs = nowNs;
-            } else if (nowNs - progressNs > stallMax.toNanos()) {
+            } else if (nowNs - progressNs > stallTimeout.toNanos()) {
                 throw new OperatorException(
                         "%s; no progress for %d s (kafka.waitMax)"
-                                .formatted(state.get(), stallMax.toSeconds()));
+                                .formatted(state.get(), stallTimeout.toSeconds()));
             }
             if (seen.size() > REMEMBERED_STATES_MAX) {
                 seen.removeFirst();
             }
             if (nowNs - reportedNs >= REPORT_INTERVAL.toNanos()) {
                 reportedNs = nowNs;
-                report(state.get(), nowNs - beganNs);
+                report(state.get(), nowNs - startNs);
             }
             Thread.sleep(POLL_INTERVAL);
         }
@@ -88,12 +88,12 @@ public final class StartupWatch {
      * work has no deadline: it ends or fails by itself.
      */
     public Reporting reportRecovery(String name) {
-        long beganNs = clockNs.getAsLong();
+        long startNs = clockNs.getAsLong();
         Thread reporter =
                 Thread.ofPlatform()
                         .daemon()
                         .name("startup-progress")
-                        .start(() -> reportUntilInterrupted(name, beganNs));
+                        .start(() -> reportUntilInterrupted(name, startNs));
         return reporter::interrupt;
     }
 
@@ -103,12 +103,12 @@ public final class StartupWatch {
         void close();
     }
 
-    private void reportUntilInterrupted(String name, long beganNs) {
+    private void reportUntilInterrupted(String name, long startNs) {
         try {
             while (true) {
                 Thread.sleep(REPORT_INTERVAL);
-                String work = ProcessWork.describe(ProcessHandle.current());
-                report(name + " is starting, " + work, clockNs.getAsLong() - beganNs);
+                String work = ProcessProgress.describe(ProcessHandle.current());
+                report(name + " is starting, " + work, clockNs.getAsLong() - startNs);
             }
         } catch (InterruptedException e) {
             // the recovery has ended

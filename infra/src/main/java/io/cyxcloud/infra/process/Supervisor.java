@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  * Supervises child processes. It reports a child that exits unexpectedly and, if enabled, restarts it with exponential backoff. Children are stopped by stage, highest stage first. Thread-safe.
  */
 public final class Supervisor implements AutoCloseable {
-    private static final Duration PAUSE_MIN = Duration.ofMillis(500);
-    private static final Duration PAUSE_MAX = Duration.ofSeconds(30);
+    private static final Duration BACKOFF_MIN = Duration.ofMillis(500);
+    private static final Duration BACKOFF_MAX = Duration.ofSeconds(30);
 
     /**
  * A child that ran this long has its backoff reset.
  */
-    private static final Duration STEADY = Duration.ofSeconds(60);
+    private static final Duration STABLE_UPTIME = Duration.ofSeconds(60);
 
     /**
  * A child that exits this many times during startup is considered unable to start.
@@ -45,11 +45,11 @@ public final class Supervisor implements AutoCloseable {
         private final ChildProcess.Spec spec;
         private final int stage;
         private @Nullable ChildProcess process;
-        private boolean wanted = true;
+        private boolean shouldRun = true;
         private long startedNs;
         private int exitCount;
         private String lastError = "";
-        private Duration pause = PAUSE_MIN;
+        private Duration backoff = BACKOFF_MIN;
 
         Child(ChildProcess.Spec spec, int stage) {
             this.spec = spec;
@@ -97,7 +97,7 @@ public final class Supervisor implements AutoCloseable {
             if (process == null || !process.isAlive()) {
                 pending.add(name + " has exited");
             } else if (!process.output().hasStarted()) {
-                pending.add(name + " is starting, " + process.work());
+                pending.add(name + " is starting, " + process.describeProgress());
             }
         }
         return pending.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", pending));
@@ -121,7 +121,7 @@ public final class Supervisor implements AutoCloseable {
         ChildProcess process;
         synchronized (this) {
             Child child = child(name);
-            child.wanted = false;
+            child.shouldRun = false;
             process = child.process;
         }
         if (process != null) {
@@ -134,7 +134,7 @@ public final class Supervisor implements AutoCloseable {
  */
     public synchronized void resume(String name) throws IOException {
         Child child = child(name);
-        child.wanted = true;
+        child.shouldRun = true;
         launch(child);
     }
 
@@ -153,7 +153,7 @@ public final class Supervisor implements AutoCloseable {
         Set<Integer> stages = new TreeSet<>(byStage.keySet()).descendingSet();
         for (int stage : stages) {
             List<ChildProcess> processes = byStage.getOrDefault(stage, List.of());
-            processes.forEach(ChildProcess::askToStop);
+            processes.forEach(ChildProcess::requestStop);
             // Stop in parallel, because brokers stopped one by one would each wait for the others' votes.
             processes.parallelStream().forEach(ChildProcess::close);
         }
@@ -171,33 +171,33 @@ public final class Supervisor implements AutoCloseable {
         ChildProcess process = ChildProcess.start(child.spec);
         child.process = process;
         child.startedNs = System.nanoTime();
-        var _ = process.exit().thenAccept(code -> ended(child, process, code));
+        var _ = process.exit().thenAccept(code -> onExit(child, process, code));
     }
 
-    private synchronized void ended(Child child, ChildProcess process, int code) {
-        if (stopping || !child.wanted || child.process != process) {
+    private synchronized void onExit(Child child, ChildProcess process, int code) {
+        if (stopping || !child.shouldRun || child.process != process) {
             return;
         }
         child.exitCount++;
         child.lastError = process.output().error().map(error -> ": " + error).orElse("");
         String name = child.spec.name();
-        String how = name + " exited with code " + code + ", see " + child.spec.logFile();
+        String message = name + " exited with code " + code + ", see " + child.spec.logFile();
         if (!restart) {
-            report.accept(how);
+            report.accept(message);
             return;
         }
-        if (System.nanoTime() - child.startedNs > STEADY.toNanos()) {
-            child.pause = PAUSE_MIN;
+        if (System.nanoTime() - child.startedNs > STABLE_UPTIME.toNanos()) {
+            child.backoff = BACKOFF_MIN;
         }
         report.accept(
-                "%s; restarting in %.1f s".formatted(how, child.pause.toMillis() / 1e3));
-        var _ = timer.schedule(() -> again(child), child.pause.toMillis(), TimeUnit.MILLISECONDS);
-        Duration doubled = child.pause.multipliedBy(2);
-        child.pause = doubled.compareTo(PAUSE_MAX) < 0 ? doubled : PAUSE_MAX;
+                "%s; restarting in %.1f s".formatted(message, child.backoff.toMillis() / 1e3));
+        var _ = timer.schedule(() -> relaunch(child), child.backoff.toMillis(), TimeUnit.MILLISECONDS);
+        Duration doubled = child.backoff.multipliedBy(2);
+        child.backoff = doubled.compareTo(BACKOFF_MAX) < 0 ? doubled : BACKOFF_MAX;
     }
 
-    private synchronized void again(Child child) {
-        if (stopping || !child.wanted) {
+    private synchronized void relaunch(Child child) {
+        if (stopping || !child.shouldRun) {
             return;
         }
         try {

@@ -3,7 +3,7 @@ package io.cyxcloud.infra.quarantine;
 import io.cyxcloud.events.codec.Decoded;
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.log.EventLog;
-import io.cyxcloud.events.log.FaultPauses;
+import io.cyxcloud.events.log.RestartBackoff;
 import io.cyxcloud.events.log.GroupConsumer;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.quarantine.QuarantineEvent;
@@ -51,15 +51,15 @@ public final class QuarantineScanner implements AutoCloseable {
 
     private static final int FETCH_BYTES_MIN = 1 << 20;
     private static final int FETCH_BYTES_MAX = 4 << 20;
-    private static final Duration COMMIT_EVERY = Duration.ofSeconds(30);
-    private static final Duration CLOSE_MAX = Duration.ofSeconds(5);
+    private static final Duration COMMIT_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     /** A reason may quote the foreign record, which can be large. */
     private static final int REASON_CHARS_MAX = 200;
 
     private final KafkaAccess kafka;
     private final EventLog log;
-    private final FaultPauses pauses = new FaultPauses("the quarantine scanner");
+    private final RestartBackoff backoff = new RestartBackoff("the quarantine scanner");
     private final Thread thread;
     private volatile boolean closed;
     private volatile @Nullable KafkaConsumer<byte[], byte[]> current;
@@ -78,13 +78,13 @@ public final class QuarantineScanner implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        pauses.close();
+        backoff.close();
         KafkaConsumer<byte[], byte[]> consumer = current;
         if (consumer != null) {
             consumer.wakeup();
         }
         try {
-            if (!thread.join(CLOSE_MAX)) {
+            if (!thread.join(CLOSE_TIMEOUT)) {
                 thread.interrupt();
             }
         } catch (InterruptedException e) {
@@ -98,7 +98,7 @@ public final class QuarantineScanner implements AutoCloseable {
                 scan.run();
             } catch (RuntimeException e) {
                 if (!closed) {
-                    pauses.pause(e);
+                    backoff.backoff(e);
                 }
             }
         }
@@ -146,7 +146,7 @@ public final class QuarantineScanner implements AutoCloseable {
                 List<QuarantineEvent> events = new ArrayList<>();
                 records.partitions().forEach(p -> scan(p, records.records(p), events));
                 report(events);
-                if (System.nanoTime() - committedNs > COMMIT_EVERY.toNanos()) {
+                if (System.nanoTime() - committedNs > COMMIT_INTERVAL.toNanos()) {
                     consumer.commitAsync();
                     committedNs = System.nanoTime();
                 }

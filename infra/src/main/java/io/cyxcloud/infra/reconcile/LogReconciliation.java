@@ -15,9 +15,9 @@ import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.infra.OperatorException;
-import io.cyxcloud.infra.broker.AdminAnswers;
+import io.cyxcloud.infra.broker.AdminFutures;
 import io.cyxcloud.infra.broker.BrokerLink;
-import io.cyxcloud.infra.broker.ServedTopics;
+import io.cyxcloud.infra.broker.PartitionLeaders;
 import io.cyxcloud.infra.broker.TopicDefinition;
 import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.placement.integrity.DerivedTopics;
@@ -49,13 +49,13 @@ import org.apache.kafka.common.TopicPartitionInfo;
  * and no shard, so it can be repeated after an interruption at any step. Blocking; for one thread.
  */
 public final class LogReconciliation implements AutoCloseable {
-    private static final Duration POLL_EVERY = Duration.ofMillis(250);
-    private static final Duration REPORT_EVERY = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(2);
 
     /**
  * A wait fails after this long without progress.
  */
-    private static final Duration STALL_MAX = Duration.ofMinutes(2);
+    private static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
 
     private final KafkaAccess kafka;
     private final Consumer<String> progress;
@@ -103,12 +103,12 @@ public final class LogReconciliation implements AutoCloseable {
      * @throws OperatorException if they make no progress for two minutes
      */
     public void awaitRebuild() throws InterruptedException {
-        Map<TopicPartition, Long> ends = ServedTopics.awaitEnds(admin, sources());
+        Map<TopicPartition, Long> endOffsets = PartitionLeaders.awaitEndOffsets(admin, sources());
         await(
                 "records are still to be folded",
                 () -> {
                     Map<TopicPartition, OffsetAndMetadata> committed = committedOffsets();
-                    return ends.entrySet().stream()
+                    return endOffsets.entrySet().stream()
                             .mapToLong(end -> {
                                 OffsetAndMetadata at = committed.get(end.getKey());
                                 return Math.max(0, end.getValue() - (at == null ? 0 : at.offset()));
@@ -127,10 +127,10 @@ public final class LogReconciliation implements AutoCloseable {
      */
     private void restorePlacements() throws InterruptedException {
         String changelog = DerivedTopics.changelog(APPLICATION_ID, PlacementTopology.CHUNK_STORE);
-        if (!AdminAnswers.get(admin.listTopics().names()).contains(changelog)) {
+        if (!AdminFutures.get(admin.listTopics().names()).contains(changelog)) {
             return; // an interrupted run has already passed this step
         }
-        Set<TopicPartition> partitions = ServedTopics.awaitEnds(admin, List.of(changelog)).keySet();
+        Set<TopicPartition> partitions = PartitionLeaders.awaitEndOffsets(admin, List.of(changelog)).keySet();
         for (TopicPartition partition : partitions) {
             progress.accept("comparing " + partition + " with the placements");
             List<ChunkPlaced> lost = LostPlacements.find(kafka, partition, partitions.size());
@@ -145,38 +145,38 @@ public final class LogReconciliation implements AutoCloseable {
     }
 
     private void replaceDerivedTopics() throws InterruptedException {
-        Set<String> existing = AdminAnswers.get(admin.listTopics().names());
+        Set<String> existing = AdminFutures.get(admin.listTopics().names());
         List<String> derived =
                 DerivedTopics.names(APPLICATION_ID).stream().filter(existing::contains).toList();
-        AdminAnswers.get(admin.deleteTopics(derived).all());
+        AdminFutures.get(admin.deleteTopics(derived).all());
         await(
                 "topics are not deleted yet",
                 () ->
-                        AdminAnswers.get(admin.listTopics().names()).stream()
+                        AdminFutures.get(admin.listTopics().names()).stream()
                                 .filter(derived::contains)
                                 .count());
         if (groupExists()) { // the folds ignore committed offsets, but progress is read from them
-            Set<TopicPartition> sources = ServedTopics.awaitEnds(admin, sources()).keySet();
-            AdminAnswers.get(admin.deleteConsumerGroupOffsets(APPLICATION_ID, sources).all());
+            Set<TopicPartition> sources = PartitionLeaders.awaitEndOffsets(admin, sources()).keySet();
+            AdminFutures.get(admin.deleteConsumerGroupOffsets(APPLICATION_ID, sources).all());
         }
         List<NewTopic> empty = new ArrayList<>();
         for (Topic<?> topic : Topics.ALL) {
             if (DerivedTopics.names(APPLICATION_ID).contains(topic.name())) {
-                empty.add(shapedLikeItsSource(topic));
+                empty.add(newTopicMatchingSource(topic));
             }
         }
-        AdminAnswers.get(admin.createTopics(empty).all()); // Kafka Streams creates the changelogs
-        var _ = ServedTopics.awaitEnds(admin, empty.stream().map(NewTopic::name).toList());
+        AdminFutures.get(admin.createTopics(empty).all()); // Kafka Streams creates the changelogs
+        var _ = PartitionLeaders.awaitEndOffsets(admin, empty.stream().map(NewTopic::name).toList());
     }
 
     /** The operator's configuration may differ from the one that the cluster was created with. */
-    private NewTopic shapedLikeItsSource(Topic<?> derived) throws InterruptedException {
+    private NewTopic newTopicMatchingSource(Topic<?> derived) throws InterruptedException {
         String source =
                 DerivedTopics.COMMANDS_BY_EVENTS
                         .getOrDefault(derived.name(), Topics.PLACEMENTS)
                         .name();
         List<TopicPartitionInfo> partitions =
-                AdminAnswers.get(admin.describeTopics(List.of(source)).allTopicNames())
+                AdminFutures.get(admin.describeTopics(List.of(source)).allTopicNames())
                         .values()
                         .iterator()
                         .next()
@@ -189,18 +189,18 @@ public final class LogReconciliation implements AutoCloseable {
     /** An instance that was suspended must not write its old state when it resumes. */
     private void fenceProducers() throws InterruptedException {
         List<String> ids =
-                AdminAnswers.get(admin.listTransactions().all()).stream()
+                AdminFutures.get(admin.listTransactions().all()).stream()
                         .map(TransactionListing::transactionalId)
                         .filter(id -> id.startsWith(APPLICATION_ID + "-"))
                         .toList();
         if (!ids.isEmpty()) {
-            AdminAnswers.get(admin.fenceProducers(ids).all());
+            AdminFutures.get(admin.fenceProducers(ids).all());
         }
     }
 
     private long memberCount() throws InterruptedException {
         return groupExists()
-                ? AdminAnswers.get(admin.describeConsumerGroups(List.of(APPLICATION_ID)).all())
+                ? AdminFutures.get(admin.describeConsumerGroups(List.of(APPLICATION_ID)).all())
                         .values()
                         .stream()
                         .mapToLong(group -> group.members().size())
@@ -209,18 +209,18 @@ public final class LogReconciliation implements AutoCloseable {
     }
 
     private boolean groupExists() throws InterruptedException {
-        return AdminAnswers.get(admin.listGroups().all()).stream()
+        return AdminFutures.get(admin.listGroups().all()).stream()
                 .map(GroupListing::groupId)
                 .anyMatch(APPLICATION_ID::equals);
     }
 
     private Map<TopicPartition, OffsetAndMetadata> committedOffsets() throws InterruptedException {
-        return AdminAnswers.get(
+        return AdminFutures.get(
                 admin.listConsumerGroupOffsets(APPLICATION_ID).partitionsToOffsetAndMetadata());
     }
 
     private static Collection<String> sources() {
-        return Topics.ALL.stream().map(Topic::name).filter(Topics::isPositioned).toList();
+        return Topics.ALL.stream().map(Topic::name).filter(Topics::hasReferencedOffsets).toList();
     }
 
     private void append(IntegrityEvent event) throws InterruptedException {
@@ -229,7 +229,7 @@ public final class LogReconciliation implements AutoCloseable {
 
     private <T> void append(Topic<T> topic, List<? extends T> events, Function<T, byte[]> key)
             throws InterruptedException {
-        try (EventLog log = new EventLog(kafka, "cyxcloud-reconcile", EventLog.Limits.PROMPT)) {
+        try (EventLog log = new EventLog(kafka, "cyxcloud-reconcile", EventLog.Limits.LOW_LATENCY)) {
             CompletableFuture.allOf(
                             events.stream()
                                     .map(event -> log.append(topic, key.apply(event), event))
@@ -253,18 +253,18 @@ public final class LogReconciliation implements AutoCloseable {
             if (count < lowest) {
                 lowest = count;
                 progressNs = nowNs;
-            } else if (nowNs - progressNs > STALL_MAX.toNanos()) {
+            } else if (nowNs - progressNs > STALL_TIMEOUT.toNanos()) {
                 throw new OperatorException(
                         ("%,d %s, with no progress for %d s. Check that the metadata instances"
                                         + " are running and read their logs; 'cyxcloud status'"
                                         + " shows whether this command must run again")
-                                .formatted(count, description, STALL_MAX.toSeconds()));
+                                .formatted(count, description, STALL_TIMEOUT.toSeconds()));
             }
             if (nowNs - reportNs >= 0) {
-                reportNs = nowNs + REPORT_EVERY.toNanos();
+                reportNs = nowNs + REPORT_INTERVAL.toNanos();
                 progress.accept("%,d %s".formatted(count, description));
             }
-            Thread.sleep(POLL_EVERY);
+            Thread.sleep(POLL_INTERVAL);
         }
     }
 }

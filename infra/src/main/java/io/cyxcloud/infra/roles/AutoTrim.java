@@ -1,7 +1,7 @@
 package io.cyxcloud.infra.roles;
 
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.infra.status.SpaceWatch;
+import io.cyxcloud.infra.status.NodeSpaceReader;
 import io.cyxcloud.placement.client.CommandLog;
 import io.cyxcloud.placement.client.HistoryTrim;
 import java.time.Duration;
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 final class AutoTrim implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AutoTrim.class);
     private static final Duration PERIOD = Duration.ofSeconds(10);
-    private static final Duration STOP_MAX = Duration.ofSeconds(5);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private final KafkaAccess kafka;
     private final CommandLog log;
@@ -35,15 +35,15 @@ final class AutoTrim implements AutoCloseable {
 
     private void run() {
         do {
-            try (SpaceWatch space = new SpaceWatch(kafka)) {
+            try (NodeSpaceReader space = new NodeSpaceReader(kafka)) {
                 follow(space);
             } catch (RuntimeException e) {
                 LOG.warn("automatic history trim failed, retrying: {}", e.toString());
             }
-        } while (pause());
+        } while (awaitNextCheck());
     }
 
-    private void follow(SpaceWatch space) {
+    private void follow(NodeSpaceReader space) {
         boolean trimming = false;
         do {
             boolean before = trimming;
@@ -54,11 +54,11 @@ final class AutoTrim implements AutoCloseable {
             if (trimming) {
                 HistoryTrim.append(log, keep, "placement.autoTrimPercent=" + percent);
             }
-        } while (pause());
+        } while (awaitNextCheck());
     }
 
     /** Returns false once closed. */
-    private boolean pause() {
+    private boolean awaitNextCheck() {
         try {
             return !closed.await(PERIOD.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
@@ -71,7 +71,7 @@ final class AutoTrim implements AutoCloseable {
     public void close() {
         closed.countDown();
         try {
-            var _ = thread.join(STOP_MAX);
+            var _ = thread.join(STOP_TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

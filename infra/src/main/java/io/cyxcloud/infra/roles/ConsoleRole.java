@@ -2,10 +2,10 @@ package io.cyxcloud.infra.roles;
 
 import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.console.ClusterApi;
-import io.cyxcloud.infra.console.EventStreams;
-import io.cyxcloud.infra.console.PastEvents;
-import io.cyxcloud.infra.console.Pulse;
-import io.cyxcloud.infra.console.core.Sight;
+import io.cyxcloud.infra.console.EventBroadcaster;
+import io.cyxcloud.infra.console.LogHistoryReader;
+import io.cyxcloud.infra.console.StatusPoller;
+import io.cyxcloud.infra.console.core.ConsoleAccessLevel;
 import io.cyxcloud.infra.console.http.ConsoleServer;
 import io.cyxcloud.infra.metrics.ClusterMeters;
 import java.nio.file.Path;
@@ -19,13 +19,13 @@ final class ConsoleRole {
 
     static AutoCloseable start(CyxConfig config, ProcessContext context)
             throws InterruptedException {
-        Map<Sight, RootCredentials> keyPairs = keyPairs(config);
-        Closeables parts = new Closeables();
+        Map<ConsoleAccessLevel, RootCredentials> keyPairs = keyPairs(config);
+        CloseableStack parts = new CloseableStack();
         try {
-            Pulse pulse =
-                    parts.add(new Pulse(config, new ClusterMeters(parts.add(context.meters()))));
+            StatusPoller pulse =
+                    parts.add(new StatusPoller(config, new ClusterMeters(parts.add(context.meters()))));
             UserRegistry users = parts.add(UserRegistry.connect(config));
-            EventStreams events = parts.add(new EventStreams(context.kafka()));
+            EventBroadcaster events = parts.add(new EventBroadcaster(context.kafka()));
             parts.add(
                     ConsoleServer.start(
                             config.console().host(),
@@ -34,14 +34,14 @@ final class ConsoleRole {
                             new ClusterApi(
                                     pulse,
                                     events,
-                                    new PastEvents(context.kafka()),
+                                    new LogHistoryReader(context.kafka()),
                                     context.metadata(config),
                                     () -> {
                                         synchronized (users) { // The registry is not thread-safe.
                                             return users.users();
                                         }
                                     })));
-            parts.add(context.vitals().watch(RoleKind.CONSOLE.command(), Optional::empty));
+            parts.add(context.healthChecks().register(RoleKind.CONSOLE.command(), Optional::empty));
             return parts;
         } catch (InterruptedException | RuntimeException e) {
             parts.close();
@@ -49,12 +49,12 @@ final class ConsoleRole {
         }
     }
 
-    private static Map<Sight, RootCredentials> keyPairs(CyxConfig config) {
-        Map<Sight, RootCredentials> keyPairs = new EnumMap<>(Sight.class);
-        keyPairs.put(Sight.EVERYTHING, RootCredentials.read(config.gateway().credentials()));
-        String ofHealth = config.console().healthCredentials();
-        if (!ofHealth.isEmpty()) {
-            keyPairs.put(Sight.HEALTH, RootCredentials.read(Path.of(ofHealth)));
+    private static Map<ConsoleAccessLevel, RootCredentials> keyPairs(CyxConfig config) {
+        Map<ConsoleAccessLevel, RootCredentials> keyPairs = new EnumMap<>(ConsoleAccessLevel.class);
+        keyPairs.put(ConsoleAccessLevel.EVERYTHING, RootCredentials.read(config.gateway().credentials()));
+        String healthCredentials = config.console().healthCredentials();
+        if (!healthCredentials.isEmpty()) {
+            keyPairs.put(ConsoleAccessLevel.HEALTH, RootCredentials.read(Path.of(healthCredentials)));
         }
         return keyPairs;
     }

@@ -14,9 +14,9 @@ import io.cyxcloud.ingest.IngestConfig;
 import io.cyxcloud.ingest.core.ChunkPlan;
 import io.cyxcloud.ingest.core.ChunkSizing;
 import io.cyxcloud.ingest.seal.KeyRing;
-import io.cyxcloud.ingest.seal.SecretSealer;
+import io.cyxcloud.ingest.seal.SecretCipher;
 import io.cyxcloud.ingest.shards.DataPathLog;
-import io.cyxcloud.placement.client.Identities;
+import io.cyxcloud.placement.client.IdentityClient;
 import io.cyxcloud.placement.client.Metadata;
 import io.cyxcloud.placement.client.MetadataUnavailableException;
 import io.cyxcloud.s3.GatewayConfig;
@@ -28,7 +28,7 @@ import io.cyxcloud.s3.core.Addressing;
 import io.cyxcloud.s3.core.Credential;
 import io.cyxcloud.s3.core.Regions;
 import io.cyxcloud.s3.core.acl.Ownership;
-import io.cyxcloud.s3.iam.LoggedDirectory;
+import io.cyxcloud.s3.iam.ClusterIamDirectory;
 import io.cyxcloud.s3.iam.WebIdentities;
 import io.cyxcloud.s3.identity.IdentityFollower;
 import io.cyxcloud.s3.identity.UserCredentials;
@@ -55,19 +55,19 @@ final class GatewayRole {
     /**
  * An invalid bucket name, looked up to check that the metadata service responds.
  */
-    private static final String NO_BUCKET = "-";
+    private static final String PROBE_BUCKET = "-";
 
     private static final Duration IDENTITIES_DEADLINE = Duration.ofSeconds(10);
 
     /**
  * The initial chunk size for a stream of unknown length.
  */
-    private static final int CHUNK_SIZE_UNKNOWN_BYTES = 4 << 20;
+    private static final int UNKNOWN_LENGTH_CHUNK_BYTES = 4 << 20;
 
     private GatewayRole() {}
 
     static AutoCloseable start(CyxConfig config, ProcessContext context) throws IOException {
-        Closeables parts = new Closeables();
+        CloseableStack parts = new CloseableStack();
         try {
             S3Gateway listening =
                     listen(
@@ -86,7 +86,7 @@ final class GatewayRole {
             parts.add(new InventoryDelivery(context.kafka(), listening.inventoryObjects()));
             Metadata metadata = context.metadata(config);
             parts.add(
-                    context.vitals().watch(RoleKind.GATEWAY.command(), () -> complaint(metadata)));
+                    context.healthChecks().register(RoleKind.GATEWAY.command(), () -> readinessProblem(metadata)));
             return parts;
         } catch (UncheckedIOException e) { // The message identifies the listen address or TLS file at fault.
             parts.close();
@@ -106,34 +106,34 @@ final class GatewayRole {
             RootCredentials root,
             KeyRing keys,
             ProcessContext context,
-            Closeables parts)
+            CloseableStack parts)
             throws IOException {
         GatewayConfig gateway = gateway(config, root);
         ShardClient nodes = parts.add(NetSection.client(config, context));
         Metadata metadata = context.metadata(config);
-        awaitAnswer(metadata, context.startup());
+        awaitMetadata(metadata, context.startup());
         BrokerDiskGate gate = parts.add(new BrokerDiskGate(config.kafka()));
         DataPath path =
                 new DataPath(
                         ingest(config.ingest()),
                         new PlacedChunkDirectory(context.cluster(), metadata, gate::admit),
-                        parts.add(WatchedNodes.over(nodes, context, RoleKind.GATEWAY)),
+                        parts.add(UnreachableNodeReporter.wrap(nodes, context, RoleKind.GATEWAY)),
                         keys,
-                        DataPathLog.of(context.promptLog()),
+                        DataPathLog.of(context.foregroundLog()),
                         "gateway-" + gateway.port());
-        SecretSealer secrets = new SecretSealer(keys);
+        SecretCipher secrets = new SecretCipher(keys);
         UserCredentials credentials = new UserCredentials(gateway.root(), secrets);
-        Identities identities =
+        IdentityClient identities =
                 parts.add(
-                        Identities.connect(
+                        IdentityClient.connect(
                                 ProcessContext.instances(config),
                                 TlsSection.files(config.tls()),
-                                context.promptLog(),
+                                context.foregroundLog(),
                                 IDENTITIES_DEADLINE));
         parts.add(new IdentityFollower(context.kafka(), credentials));
         GatewayMeters meters = new GatewayMeters(parts.add(context.meters()));
         RequestListener listener =
-                context.traces().ofGateway(named(listener(config, context, meters, gate, parts)));
+                context.traces().ofGateway(withRequestIdMdc(listener(config, context, meters, gate, parts)));
         S3Gateway listening =
                 parts.add(
                         S3Gateway.start(
@@ -144,7 +144,7 @@ final class GatewayRole {
                                 path.reader(),
                                 path.inlineBodies(),
                                 listener,
-                                new LoggedDirectory(
+                                new ClusterIamDirectory(
                                         identities, secrets, webIdentities(config.gateway()))));
         GatewayMeters.watch(parts.add(context.meters()), listening);
         GatewayMeters.watch(parts.add(context.meters()), path);
@@ -154,20 +154,20 @@ final class GatewayRole {
     /**
  * Adds the request id to the MDC of the request's thread when logs are JSON.
  */
-    private static RequestListener named(RequestListener next) {
+    private static RequestListener withRequestIdMdc(RequestListener next) {
         if (!LogSetup.isJson()) {
             return next;
         }
         return new RequestListener() {
             @Override
-            public void began(String requestId) {
+            public void onStarted(String requestId) {
                 MDC.put("request", requestId);
-                next.began(requestId);
+                next.onStarted(requestId);
             }
 
             @Override
-            public void ended(AccessRecord request) {
-                next.ended(request);
+            public void onCompleted(AccessRecord request) {
+                next.onCompleted(request);
                 MDC.remove("request");
             }
         };
@@ -181,7 +181,7 @@ final class GatewayRole {
             ProcessContext context,
             GatewayMeters meters,
             BrokerDiskGate gate,
-            Closeables parts) {
+            CloseableStack parts) {
         if (!config.gateway().accessLog()) {
             return meters;
         }
@@ -195,11 +195,11 @@ final class GatewayRole {
                                                 AccessLog.LIMITS))));
         GatewayMeters.watch(parts.add(context.meters()), accessLog);
         return request -> {
-            meters.ended(request);
+            meters.onCompleted(request);
             if (gate.isFull()) {
                 accessLog.drop(); // reads must not use up the space that deletes need
             } else {
-                accessLog.ended(request);
+                accessLog.onCompleted(request);
             }
         };
     }
@@ -207,9 +207,9 @@ final class GatewayRole {
     /**
  * Checks the metadata service, without which almost every request fails with 503.
  */
-    private static Optional<String> complaint(Metadata metadata) {
+    private static Optional<String> readinessProblem(Metadata metadata) {
         try {
-            var _ = metadata.bucket(NO_BUCKET);
+            var _ = metadata.bucket(PROBE_BUCKET);
             return Optional.empty();
         } catch (MetadataUnavailableException e) {
             return Optional.of("metadata service is unavailable: " + e.getMessage());
@@ -219,13 +219,13 @@ final class GatewayRole {
     /**
  * Waits for the metadata service, so that the gateway can serve requests as soon as it listens.
  */
-    private static void awaitAnswer(Metadata metadata, StartupWatch startup)
+    private static void awaitMetadata(Metadata metadata, StartupWatch startup)
             throws InterruptedIOException {
         try {
             startup.await(() -> {
-                Optional<String> complaint = complaint(metadata);
-                complaint.ifPresent(why -> LOG.info("waiting: {}", why));
-                return complaint.map(_ -> "metadata service is unavailable (placement.query)");
+                Optional<String> readinessProblem = readinessProblem(metadata);
+                readinessProblem.ifPresent(why -> LOG.info("waiting: {}", why));
+                return readinessProblem.map(_ -> "metadata service is unavailable (placement.query)");
             });
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -234,29 +234,29 @@ final class GatewayRole {
     }
 
     private static GatewayConfig gateway(CyxConfig config, RootCredentials root) {
-        GatewayConfig usual =
+        GatewayConfig defaults =
                 GatewayConfig.of(
                         config.gateway().host(),
                         config.gateway().port(),
                         Credential.root(
                                 root.accessKey(), root.secret(), RootCredentials.OWNER_ID, "root"));
         return new GatewayConfig(
-                usual.host(),
-                usual.port(),
+                defaults.host(),
+                defaults.port(),
                 new Regions(config.gateway().region(), RegionSection.datacenters(config.cluster())),
                 new Addressing(config.gateway().domains(), config.gateway().websiteDomains()),
-                usual.root(),
+                defaults.root(),
                 ownership(config.gateway().ownership()),
                 config.ingest().inlineSizeMax().toInt(),
-                usual.headerBytesMax(),
-                usual.connectionsMax(),
-                usual.requestsInFlightMax(),
+                defaults.headerBytesMax(),
+                defaults.connectionsMax(),
+                defaults.requestsInFlightMax(),
                 config.gateway().requestsPerSecondMax(),
                 config.gateway().requestsPerKeyMax(),
-                usual.headerTimeoutMs(),
-                usual.idleTimeoutMs(),
-                usual.bodyTimeoutMs(),
-                usual.shutdownTimeoutMs(),
+                defaults.headerTimeoutMs(),
+                defaults.idleTimeoutMs(),
+                defaults.bodyTimeoutMs(),
+                defaults.shutdownTimeoutMs(),
                 tls(config.gateway()),
                 config.gateway().customerKeysInClear(),
                 config.placement().lifecycleDay().toMillis(),
@@ -297,7 +297,7 @@ final class GatewayRole {
         return ownership;
     }
 
-    private static ChunkSizing chunks(CyxConfig.Ingest config) {
+    private static ChunkSizing chunkSizing(CyxConfig.Ingest config) {
         if (config.chunkSize().bytes() > 0) {
             return new ChunkSizing.Fixed(config.chunkSize().toInt());
         }
@@ -310,7 +310,7 @@ final class GatewayRole {
                         Math.min(
                                 ChunkPlan.CHUNK_SIZE_BYTES_MAX,
                                 largest - largest % ChunkPlan.SEGMENT_BYTES),
-                CHUNK_SIZE_UNKNOWN_BYTES);
+                UNKNOWN_LENGTH_CHUNK_BYTES);
     }
 
     private static int cores(CyxConfig.Ingest config) {
@@ -318,17 +318,17 @@ final class GatewayRole {
     }
 
     private static IngestConfig ingest(CyxConfig.Ingest config) {
-        IngestConfig usual = IngestConfig.DEFAULT;
+        IngestConfig defaults = IngestConfig.DEFAULT;
         try {
             return new IngestConfig(
-                    chunks(config),
+                    chunkSizing(config),
                     config.inlineSizeMax().toInt(),
                     config.bytesInFlightMax().bytes(),
-                    usual.chunksInFlightMax(),
+                    defaults.chunksInFlightMax(),
                     cores(config),
-                    usual.admissionTimeoutMs(),
-                    usual.hedgeDelayMinMs(),
-                    usual.hedgeDelayMaxMs(),
+                    defaults.admissionTimeoutMs(),
+                    defaults.hedgeDelayMinMs(),
+                    defaults.hedgeDelayMaxMs(),
                     config.lease().toMillis());
         } catch (IllegalArgumentException | ArithmeticException e) {
             throw new OperatorException("ingest: " + e.getMessage(), e);

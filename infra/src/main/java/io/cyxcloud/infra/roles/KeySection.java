@@ -38,7 +38,7 @@ final class KeySection {
     /**
  * Opens the gateways' key file. It never creates one, because the gateways would not have the new key.
  */
-    static KeyRing existing(CyxConfig.Ingest config) throws IOException {
+    static KeyRing openExisting(CyxConfig.Ingest config) throws IOException {
         if (!Files.exists(config.keyFile())) {
             throw new OperatorException(
                     config.keyFile() + " does not exist: expected the gateways' key file (--set ingest.keyFile=FILE)");

@@ -6,7 +6,7 @@ import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.client.ShardClientConfig;
 import io.cyxcloud.shardstore.client.TransportConfig;
-import io.cyxcloud.shardstore.client.TransportConfig.Place;
+import io.cyxcloud.shardstore.client.TransportConfig.Locality;
 import java.io.IOException;
 import java.util.function.Supplier;
 
@@ -26,7 +26,7 @@ final class NetSection {
                 TransportConfig.of(
                         net.transport(),
                         net.datagramBytes(),
-                        node -> place(net.datacenter(), map.get(), node));
+                        node -> locality(net.datacenter(), map.get(), node));
         return new ShardClient(
                 ShardClientConfig.standard(),
                 TlsSection.files(config.tls()),
@@ -37,15 +37,15 @@ final class NetSection {
     /**
  * Returns whether a node is in the given datacenter, in another one, or unknown.
  */
-    static Place place(String datacenter, ClusterMap map, NodeId node) {
+    static Locality locality(String datacenter, ClusterMap map, NodeId node) {
         if (datacenter.isEmpty()) {
-            return Place.UNKNOWN;
+            return Locality.UNKNOWN;
         }
         return map.node(node)
                 .map(found ->
                         found.location().datacenter().equals(datacenter)
-                                ? Place.HERE
-                                : Place.ELSEWHERE)
-                .orElse(Place.UNKNOWN);
+                                ? Locality.LOCAL
+                                : Locality.REMOTE)
+                .orElse(Locality.UNKNOWN);
     }
 }

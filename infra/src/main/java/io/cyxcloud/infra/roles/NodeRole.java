@@ -8,17 +8,17 @@ import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.archive.LogCopy;
 import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.metrics.NodeMeters;
-import io.cyxcloud.infra.wiring.HeldInMetadata;
+import io.cyxcloud.infra.wiring.MetadataShardSource;
 import io.cyxcloud.shardstore.StorageNode;
 import io.cyxcloud.shardstore.StorageNodeConfig;
 import io.cyxcloud.shardstore.StorageNodeLimits;
 import io.cyxcloud.shardstore.disk.EngineConfig;
 import io.cyxcloud.shardstore.disk.EngineHealth;
-import io.cyxcloud.shardstore.disk.UpkeepConfig;
-import io.cyxcloud.shardstore.inventory.KnownShards;
+import io.cyxcloud.shardstore.disk.DiskMaintenanceConfig;
+import io.cyxcloud.shardstore.inventory.MetadataInventory;
 import io.cyxcloud.shardstore.inventory.ReconcileLimits;
 import io.cyxcloud.shardstore.inventory.Reconciliation;
-import io.cyxcloud.shardstore.kafka.EventLogFacts;
+import io.cyxcloud.shardstore.kafka.EventLogShardSink;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,52 +34,52 @@ final class NodeRole {
  */
     static AutoCloseable start(CyxConfig config, ProcessContext context) throws IOException {
         CyxConfig.Node node = config.node();
-        List<Path> folders =
+        List<Path> directories =
                 node.dataDirs().isEmpty()
                         ? List.of(node.dataDir())
                         : node.dataDirs().stream().map(Path::of).toList();
-        StorageNodeConfig translated =
+        StorageNodeConfig nodeConfig =
                 new StorageNodeConfig(
                         new NodeId(node.id()),
                         new NodeLocation(node.datacenter(), node.rack()),
                         new NodeEndpoint(node.host(), node.port()),
                         relays(node),
-                        folders,
+                        directories,
                         TlsSection.files(config.tls()),
                         EngineConfig.of(
-                                        capacityBytes(node, folders),
-                                        UpkeepConfig.of(
+                                        capacityBytes(node, directories),
+                                        DiskMaintenanceConfig.of(
                                                 node.scrubPeriod(),
                                                 config.cluster().detection().diskProbePeriod()))
-                                .keepingFree(node.diskFreeMin().bytes()),
+                                .withFreeBytesMin(node.diskFreeMin().bytes()),
                         (context.hasManyRoles()
-                                        ? StorageNodeLimits.ofOneOfMany()
+                                        ? StorageNodeLimits.forSharedProcess()
                                         : StorageNodeLimits.standard())
-                                .with(config.cluster().detection().heartbeatPeriod()));
-        Closeables parts = new Closeables();
+                                .withHeartbeatPeriod(config.cluster().detection().heartbeatPeriod()));
+        CloseableStack parts = new CloseableStack();
         try {
-            NodeMeters meters = new NodeMeters(parts.add(context.meters()), translated.id());
+            NodeMeters meters = new NodeMeters(parts.add(context.meters()), nodeConfig.id());
             StorageNode started =
                     parts.add(
                             StorageNode.start(
-                                    translated,
-                                    context.patientLog(),
+                                    nodeConfig,
+                                    context.backgroundLog(),
                                     context.heartbeats(),
                                     context.netThreads(),
-                                    context.traces().ofNode(translated.id(), meters)));
-            var _ = started.refused().thenAccept(context::roleEnded);
-            started.obey(context.kafka());
-            parts.add(reconciliation(config, context, translated.id(), started));
+                                    context.traces().ofNode(nodeConfig.id(), meters)));
+            var _ = started.duplicateDetected().thenAccept(context::roleFailed);
+            started.consumeCommands(context.kafka());
+            parts.add(reconciliation(config, context, nodeConfig.id(), started));
             if (node.logCopyMax().bytes() > 0) {
                 parts.add(
                         new LogCopy(
                                 context.kafka(),
-                                folders.getFirst(),
+                                directories.getFirst(),
                                 node.logCopyMax().bytes(),
                                 node.logCopyEvery()));
             }
             meters.watch(parts.add(context.meters()), started);
-            parts.add(context.vitals().watch(node.id(), () -> complaint(started)));
+            parts.add(context.healthChecks().register(node.id(), () -> readinessProblem(started)));
             return parts;
         } catch (IOException | RuntimeException e) {
             parts.close();
@@ -98,8 +98,8 @@ final class NodeRole {
     /**
  * Returns why the node is not ready. A degraded node still counts as ready.
  */
-    private static Optional<String> complaint(StorageNode node) {
-        if (node.reachedAt().isEmpty()) {
+    private static Optional<String> readinessProblem(StorageNode node) {
+        if (node.advertisedEndpoint().isEmpty()) {
             return Optional.of("no relay in node.relays accepted this node; see its log for the reason");
         }
         return switch (node.disks().health()) {
@@ -110,29 +110,29 @@ final class NodeRole {
 
     private static Reconciliation reconciliation(
             CyxConfig config, ProcessContext context, NodeId id, StorageNode node) {
-        KnownShards.Source known = new HeldInMetadata(() -> context.metadata(config), id);
+        MetadataInventory.Source known = new MetadataShardSource(() -> context.metadata(config), id);
         return new Reconciliation(
                 id,
                 node.disks(),
-                new KnownShards(known),
-                new EventLogFacts(context.patientLog()),
+                new MetadataInventory(known),
+                new EventLogShardSink(context.backgroundLog()),
                 ReconcileLimits.of(config.node().reconcileEvery()));
     }
 
     /**
  * Returns the capacity per disk: its share of the configured capacity, or else the size of the largest file system.
  */
-    private static long capacityBytes(CyxConfig.Node node, List<Path> folders) throws IOException {
+    private static long capacityBytes(CyxConfig.Node node, List<Path> directories) throws IOException {
         if (node.capacity().bytes() > 0) {
-            return Math.ceilDiv(node.capacity().bytes(), folders.size());
+            return Math.ceilDiv(node.capacity().bytes(), directories.size());
         }
         long largest = 1;
-        for (Path folder : folders) {
+        for (Path directory : directories) {
             try {
-                Path made = DurableFiles.createDirectories(folder.toAbsolutePath());
+                Path made = DurableFiles.createDirectories(directory.toAbsolutePath());
                 largest = Math.max(largest, Files.getFileStore(made).getTotalSpace());
             } catch (IOException e) {
-                if (folders.size() == 1) {
+                if (directories.size() == 1) {
                     throw e;
                 }
                 // The node reports this disk and continues with the others.

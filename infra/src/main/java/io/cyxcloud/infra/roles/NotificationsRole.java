@@ -2,7 +2,7 @@ package io.cyxcloud.infra.roles;
 
 import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.config.CyxConfig;
-import io.cyxcloud.s3.notification.Notifications;
+import io.cyxcloud.s3.notification.NotificationService;
 import io.cyxcloud.s3.notification.TargetAddress;
 import java.util.Map;
 import java.util.Optional;
@@ -20,9 +20,9 @@ final class NotificationsRole {
             throw new OperatorException(
                     "notifications.targets is empty: expected NAME=ADDRESS");
         }
-        Closeables parts = new Closeables();
-        parts.add(Notifications.start(targets, context.kafka(), config.gateway().region()));
-        parts.add(context.vitals().watch(RoleKind.NOTIFICATIONS.command(), Optional::empty));
+        CloseableStack parts = new CloseableStack();
+        parts.add(NotificationService.start(targets, context.kafka(), config.gateway().region()));
+        parts.add(context.healthChecks().register(RoleKind.NOTIFICATIONS.command(), Optional::empty));
         return parts;
     }
 

@@ -23,7 +23,7 @@ final class PlacementRole {
     /**
  * The default cache takes 1/32 of memory. The rest is for the heap, the page cache and other processes.
  */
-    private static final int MEMORY_PER_CACHE = 32;
+    private static final int CACHE_MEMORY_DIVISOR = 32;
 
     private PlacementRole() {}
 
@@ -33,7 +33,7 @@ final class PlacementRole {
     static long cacheBytes(CyxConfig config, long memoryBytes) {
         long bytes = config.placement().cache().bytes();
         if (bytes == 0) {
-            return Math.max(PlacementConfig.CACHE_BYTES_MIN, memoryBytes / MEMORY_PER_CACHE);
+            return Math.max(PlacementConfig.CACHE_BYTES_MIN, memoryBytes / CACHE_MEMORY_DIVISOR);
         }
         if (bytes < PlacementConfig.CACHE_BYTES_MIN) {
             throw new OperatorException(
@@ -107,7 +107,7 @@ final class PlacementRole {
             throws InterruptedException {
         QueryEndpoint endpoint =
                 new QueryEndpoint(config.placement().host(), config.placement().port());
-        PlacementConfig translated =
+        PlacementConfig placementConfig =
                 new PlacementConfig(
                         name(endpoint),
                         config.placement().dataDir(),
@@ -116,20 +116,20 @@ final class PlacementRole {
                         TlsSection.files(config.tls()),
                         group(config),
                         rules(config));
-        Closeables parts = new Closeables();
+        CloseableStack parts = new CloseableStack();
         PlacementService service;
         try {
             PlacementMeters meters = new PlacementMeters(parts.add(context.meters()));
             // Started first: it must report a record of newer software that keeps the folds from
             // starting.
-            parts.add(new QuarantineScanner(context.kafka(), context.promptLog()));
+            parts.add(new QuarantineScanner(context.kafka(), context.foregroundLog()));
             parts.add(new RetentionBackstop(context.kafka()));
             service =
                     parts.add(
                             PlacementService.start(
-                                    translated,
+                                    placementConfig,
                                     context.kafka(),
-                                    context.promptLog(),
+                                    context.foregroundLog(),
                                     context.traces().ofMetadata(meters)));
             context.startup().await(service::startupProgress);
         } catch (InterruptedException | RuntimeException e) {
@@ -145,9 +145,9 @@ final class PlacementRole {
                             config.placement().autoTrimKeep()));
         }
         PlacementMeters.watch(parts.add(context.meters()), service);
-        context.placementRunsHere(service.metadata());
-        parts.add(() -> context.placementRunsHere(null));
-        parts.add(context.vitals().watch(RoleKind.PLACEMENT.command(), service::complaint));
+        context.setLocalMetadata(service.metadata());
+        parts.add(() -> context.setLocalMetadata(null));
+        parts.add(context.healthChecks().register(RoleKind.PLACEMENT.command(), service::problem));
         return parts;
     }
 }

@@ -6,7 +6,7 @@ import io.cyxcloud.infra.broker.BrokerLink;
 import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.metrics.MeterGroup;
 import io.cyxcloud.infra.metrics.ProcessMonitor;
-import io.cyxcloud.infra.metrics.Vitals;
+import io.cyxcloud.infra.metrics.HealthChecks;
 import io.cyxcloud.infra.process.StartupWatch;
 import io.cyxcloud.infra.trace.Traces;
 import io.cyxcloud.placement.client.ClusterView;
@@ -40,12 +40,12 @@ public final class ProcessContext implements AutoCloseable {
     private final CyxConfig config;
     private final KafkaAccess kafka;
     private final boolean manyRoles;
-    private final Consumer<String> ended;
+    private final Consumer<String> onRoleFailure;
     private final ProcessMonitor monitor;
     private final StartupWatch startup;
-    private final Closeables opened = new Closeables();
-    private @Nullable EventLog promptLog;
-    private @Nullable EventLog patientLog;
+    private final CloseableStack opened = new CloseableStack();
+    private @Nullable EventLog foregroundLog;
+    private @Nullable EventLog backgroundLog;
     private @Nullable ClusterView cluster;
     private @Nullable EventLogHeartbeats heartbeats;
     private @Nullable NetThreads netThreads;
@@ -56,16 +56,16 @@ public final class ProcessContext implements AutoCloseable {
     /**
  * Waits until a broker is reachable and the topics exist.
  * @param manyRoles whether this process runs a whole cluster, in which case each role uses fewer resources
- * @param ended receives the reason when a role stops unexpectedly, on any thread
+ * @param onRoleFailure receives the reason when a role stops unexpectedly, on any thread
  */
     public static ProcessContext connect(
-            CyxConfig config, boolean manyRoles, Consumer<String> ended)
+            CyxConfig config, boolean manyRoles, Consumer<String> onRoleFailure)
             throws InterruptedException {
         return connect(
                 config,
                 manyRoles,
-                ended,
-                ProcessMonitor.silent(),
+                onRoleFailure,
+                ProcessMonitor.withoutServer(),
                 new StartupWatch(config.kafka().waitMax(), LOG::info));
     }
 
@@ -77,7 +77,7 @@ public final class ProcessContext implements AutoCloseable {
     public static ProcessContext connect(
             CyxConfig config,
             boolean manyRoles,
-            Consumer<String> ended,
+            Consumer<String> onRoleFailure,
             ProcessMonitor monitor,
             StartupWatch startup)
             throws InterruptedException {
@@ -85,21 +85,21 @@ public final class ProcessContext implements AutoCloseable {
             broker.awaitBroker();
             broker.awaitTopics();
         }
-        SchemaSection.join(config);
-        return new ProcessContext(config, manyRoles, ended, monitor, startup);
+        SchemaSection.installAndPublish(config);
+        return new ProcessContext(config, manyRoles, onRoleFailure, monitor, startup);
     }
 
     private ProcessContext(
             CyxConfig config,
             boolean manyRoles,
-            Consumer<String> ended,
+            Consumer<String> onRoleFailure,
             ProcessMonitor monitor,
             StartupWatch startup) {
         this.startup = startup;
         this.config = config;
         this.kafka = BrokerLink.access(config.kafka());
         this.manyRoles = manyRoles;
-        this.ended = ended;
+        this.onRoleFailure = onRoleFailure;
         this.monitor = monitor;
     }
 
@@ -135,28 +135,28 @@ public final class ProcessContext implements AutoCloseable {
     /**
  * Returns the registry of readiness checks.
  */
-    Vitals vitals() {
-        return monitor.vitals();
+    HealthChecks healthChecks() {
+        return monitor.healthChecks();
     }
 
     /**
  * Returns the log client for appends that a caller waits for.
  */
-    synchronized EventLog promptLog() {
-        if (promptLog == null) {
-            promptLog = opened.add(new EventLog(kafka, "cyxcloud", EventLog.Limits.PROMPT));
+    synchronized EventLog foregroundLog() {
+        if (foregroundLog == null) {
+            foregroundLog = opened.add(new EventLog(kafka, "cyxcloud", EventLog.Limits.LOW_LATENCY));
         }
-        return promptLog;
+        return foregroundLog;
     }
 
     /**
  * Returns the log client for events that no caller waits for.
  */
-    synchronized EventLog patientLog() {
-        if (patientLog == null) {
-            patientLog = opened.add(new EventLog(kafka, "cyxcloud-facts", EventLog.Limits.PATIENT));
+    synchronized EventLog backgroundLog() {
+        if (backgroundLog == null) {
+            backgroundLog = opened.add(new EventLog(kafka, "cyxcloud-facts", EventLog.Limits.BACKGROUND));
         }
-        return patientLog;
+        return backgroundLog;
     }
 
     /**
@@ -182,9 +182,9 @@ public final class ProcessContext implements AutoCloseable {
     /**
  * Reports that a role has stopped unexpectedly.
  */
-    void roleEnded(String why) {
-        vitals().fail(why);
-        ended.accept(why);
+    void roleFailed(String reason) {
+        healthChecks().fail(reason);
+        onRoleFailure.accept(reason);
     }
 
     synchronized NetThreads netThreads() {
@@ -197,7 +197,7 @@ public final class ProcessContext implements AutoCloseable {
     /**
  * Returns the metadata of this process's placement role if there is one, and otherwise a remote client.
  */
-    public synchronized Metadata metadata(CyxConfig asking) {
+    public synchronized Metadata metadata(CyxConfig callerConfig) {
         if (localMetadata != null) {
             return localMetadata;
         }
@@ -206,22 +206,22 @@ public final class ProcessContext implements AutoCloseable {
                     opened.add(
                             RemoteMetadata.connect(
                                     instances(config),
-                                    TlsSection.files(asking.tls()),
-                                    promptLog(),
+                                    TlsSection.files(callerConfig.tls()),
+                                    foregroundLog(),
                                     METADATA_DEADLINE));
         }
         return remoteMetadata;
     }
 
     public CommandLog commandLog() {
-        return CommandLog.of(promptLog());
+        return CommandLog.of(foregroundLog());
     }
 
     /**
  * Creates a shard client on this process's event loops. The caller must close it.
  */
-    public ShardClient shardClient(CyxConfig asking) throws IOException {
-        return NetSection.client(asking, this);
+    public ShardClient shardClient(CyxConfig callerConfig) throws IOException {
+        return NetSection.client(callerConfig, this);
     }
 
     /**
@@ -258,7 +258,7 @@ public final class ProcessContext implements AutoCloseable {
     /**
  * Sets the metadata of the placement role in this process, or null once that role has stopped.
  */
-    synchronized void placementRunsHere(@Nullable Metadata metadata) {
+    synchronized void setLocalMetadata(@Nullable Metadata metadata) {
         localMetadata = metadata;
     }
 

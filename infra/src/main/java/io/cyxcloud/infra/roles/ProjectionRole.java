@@ -15,22 +15,22 @@ public final class ProjectionRole {
     private ProjectionRole() {}
 
     static AutoCloseable start(CyxConfig config, ProcessContext context) {
-        Closeables parts = new Closeables();
+        CloseableStack parts = new CloseableStack();
         Projection projection =
                 parts.add(
                         Projection.start(
-                                translated(config.projection()),
+                                projectionConfig(config.projection()),
                                 context.kafka(),
-                                context::roleEnded));
-        ProjectionMeters.watch(parts.add(context.meters()), projection::behindCount);
-        parts.add(context.vitals().watch(RoleKind.PROJECTION.command(), Optional::empty));
+                                context::roleFailed));
+        ProjectionMeters.watch(parts.add(context.meters()), projection::lagRecords);
+        parts.add(context.healthChecks().register(RoleKind.PROJECTION.command(), Optional::empty));
         return parts;
     }
 
     /**
  * Validates the {@code projection} configuration section and reads its password file.
  */
-    public static ProjectionConfig translated(CyxConfig.Projection config) {
+    public static ProjectionConfig projectionConfig(CyxConfig.Projection config) {
         if (!config.jdbcUrl().startsWith("jdbc:postgresql:")) {
             throw new OperatorException(
                     "projection.jdbcUrl: expected jdbc:postgresql://HOST:PORT/NAME");

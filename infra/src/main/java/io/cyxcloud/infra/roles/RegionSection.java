@@ -22,13 +22,13 @@ public final class RegionSection {
         Map<String, List<String>> regions = new TreeMap<>();
         config.regions()
                 .forEach((region, text) -> {
-                    List<String> places =
+                    List<String> datacenterNames =
                             Arrays.stream(text.split("\\+", -1)).map(String::strip).toList();
-                    if (places.contains("")) {
+                    if (datacenterNames.contains("")) {
                         throw new OperatorException(
                                 "cluster.regions.%s: expected the names of datacenters, as in dc1+dc2".formatted(region));
                     }
-                    regions.put(region, places);
+                    regions.put(region, datacenterNames);
                 });
         return regions;
     }
@@ -38,7 +38,7 @@ public final class RegionSection {
  */
     public static List<StorageClass> classes(CyxConfig.Cluster config) {
         return Stream.concat(Stream.of(List.<String>of()), datacenters(config).values().stream())
-                .flatMap(places -> StorageClass.ALL.stream().map(rules -> rules.within(places)))
+                .flatMap(datacenterNames -> StorageClass.ALL.stream().map(rules -> rules.within(datacenterNames)))
                 .distinct()
                 .toList();
     }

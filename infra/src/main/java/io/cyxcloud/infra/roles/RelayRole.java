@@ -17,7 +17,7 @@ final class RelayRole {
     private RelayRole() {}
 
     static AutoCloseable start(CyxConfig config, ProcessMonitor monitor) throws IOException {
-        Closeables parts = new Closeables();
+        CloseableStack parts = new CloseableStack();
         try {
             NetThreads threads = parts.add(new NetThreads(THREADS, "relay"));
             Relay relay =
@@ -29,7 +29,7 @@ final class RelayRole {
                                     threads));
             relay.start();
             RelayMeters.watch(parts.add(monitor.meters().group()), relay);
-            parts.add(monitor.vitals().watch(RoleKind.RELAY.command(), Optional::empty));
+            parts.add(monitor.healthChecks().register(RoleKind.RELAY.command(), Optional::empty));
             return parts;
         } catch (IOException | RuntimeException e) {
             parts.close();

@@ -14,7 +14,7 @@ import io.cyxcloud.repair.balance.HeldChunks;
 import io.cyxcloud.repair.core.RepairBudget;
 import io.cyxcloud.repair.core.RepairLimits;
 import io.cyxcloud.repair.core.balance.BalanceLimits;
-import io.cyxcloud.repair.core.pace.PaceLimits;
+import io.cyxcloud.repair.core.pace.ThrottleLimits;
 import io.cyxcloud.shardstore.client.ShardClient;
 import java.io.IOException;
 import java.util.Optional;
@@ -25,7 +25,7 @@ import java.util.Optional;
 final class RepairRole {
     private RepairRole() {}
 
-    private static RepairConfig translated(CyxConfig.Repair config) {
+    private static RepairConfig repairConfig(CyxConfig.Repair config) {
         try {
             return RepairConfig.of(
                     config.dataDir(),
@@ -36,7 +36,7 @@ final class RepairRole {
                             config.bytesInFlightMax().bytes(),
                             config.bytesInFlightPerNodeMax().bytes(),
                             config.bytesInFlightPerLinkMax().bytes()),
-                    PaceLimits.of(config.throttleFloorPercent() / 100.0),
+                    ThrottleLimits.of(config.throttleFloorPercent() / 100.0),
                     BalanceLimits.of(
                             config.rebalanceSkewPercent() / 100.0,
                             config.rebalanceBytesPerHour().bytes(),
@@ -47,7 +47,7 @@ final class RepairRole {
     }
 
     static AutoCloseable start(CyxConfig config, ProcessContext context) throws IOException {
-        Closeables parts = new Closeables();
+        CloseableStack parts = new CloseableStack();
         try {
             ShardClient nodes = parts.add(NetSection.client(config, context));
             Metadata metadata = context.metadata(config);
@@ -55,13 +55,13 @@ final class RepairRole {
             RepairService service =
                     parts.add(
                             RepairService.start(
-                                    translated(config.repair()),
+                                    repairConfig(config.repair()),
                                     context.kafka(),
-                                    context.patientLog(),
+                                    context.backgroundLog(),
                                     directory,
                                     HeldChunks.of(metadata),
                                     context.cluster()::map,
-                                    parts.add(WatchedNodes.over(nodes, context, RoleKind.REPAIR)),
+                                    parts.add(UnreachableNodeReporter.wrap(nodes, context, RoleKind.REPAIR)),
                                     context.traces()
                                             .ofRepair(
                                                     new RepairMeters(
@@ -69,12 +69,12 @@ final class RepairRole {
             parts.add(
                     InterruptedWrites.start(
                             context.kafka(),
-                            context.patientLog(),
+                            context.backgroundLog(),
                             directory,
                             ShardTransport.of(nodes)));
             parts.add(
-                    context.vitals()
-                            .watch(
+                    context.healthChecks()
+                            .register(
                                     RoleKind.REPAIR.command(),
                                     () ->
                                             service.isRunning()

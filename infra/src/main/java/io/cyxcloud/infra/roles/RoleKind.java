@@ -45,7 +45,7 @@ public enum RoleKind {
     /**
  * Flags for the broker and metadata roles. The launcher script has the same flags and explains them.
  */
-    private static final List<String> SHORT_PAUSES =
+    private static final List<String> LOW_PAUSE_FLAGS =
             List.of(
                     "-XX:MaxTenuringThreshold=1",
                     "-XX:FreqInlineSize=100",
@@ -65,7 +65,7 @@ public enum RoleKind {
 
     public List<String> javaFlags() {
         return this == BROKER || this == PLACEMENT
-                ? Stream.concat(javaFlags.stream(), SHORT_PAUSES.stream()).toList()
+                ? Stream.concat(javaFlags.stream(), LOW_PAUSE_FLAGS.stream()).toList()
                 : javaFlags;
     }
 
@@ -102,36 +102,36 @@ public enum RoleKind {
 
     /**
  * Starts the role as the only one in this process. Close the result to stop it.
- * @param ended receives the reason if the role stops unexpectedly
+ * @param onFailure receives the reason if the role stops unexpectedly
  */
-    public AutoCloseable start(CyxConfig config, Consumer<String> ended) throws Exception {
+    public AutoCloseable start(CyxConfig config, Consumer<String> onFailure) throws Exception {
         if (this != BROKER && this != PLACEMENT && this != GATEWAY) {
-            return startAlone(config, ended);
+            return startAlone(config, onFailure);
         }
         var _ = Precedence.shortenTurns(); // Every request waits on these three roles.
-        AutoCloseable role = startAlone(config, ended);
+        AutoCloseable role = startAlone(config, onFailure);
         Precedence.holdBackLongRunners();
         return role;
     }
 
-    private AutoCloseable startAlone(CyxConfig config, Consumer<String> ended) throws Exception {
+    private AutoCloseable startAlone(CyxConfig config, Consumer<String> onFailure) throws Exception {
         StartupWatch startup = new StartupWatch(config.kafka().waitMax(), LOG::info);
         if (this == BROKER) {
             try (var _ = startup.reportRecovery(command())) {
                 return BrokerServer.start(config.broker());
             }
         }
-        Closeables parts = new Closeables();
+        CloseableStack parts = new CloseableStack();
         try {
             ProcessMonitor monitor =
                     parts.add(ProcessMonitor.serve(config.metrics(), command(), metricsPort()));
-            monitor.vitals().expect(name(config));
+            monitor.healthChecks().expect(name(config));
             if (this == RELAY) {
                 parts.add(RelayRole.start(config, monitor));
                 return parts;
             }
             ProcessContext context =
-                    parts.add(ProcessContext.connect(config, false, ended, monitor, startup));
+                    parts.add(ProcessContext.connect(config, false, onFailure, monitor, startup));
             parts.add(start(config, context));
             return parts;
         } catch (Exception e) {

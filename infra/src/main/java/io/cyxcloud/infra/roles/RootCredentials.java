@@ -51,21 +51,21 @@ public record RootCredentials(String accessKey, String secret) {
     /**
  * Generates random credentials without storing them.
  */
-    static RootCredentials draw() {
-        AccessKeyPair drawn = AccessKeyPair.draw();
-        return new RootCredentials(drawn.accessKey(), drawn.secret());
+    static RootCredentials random() {
+        AccessKeyPair pair = AccessKeyPair.generate();
+        return new RootCredentials(pair.accessKey(), pair.secret());
     }
 
     /**
  * Generates credentials and writes them to a file that only the owner can read.
  */
     public static RootCredentials generate(Path file) throws IOException {
-        RootCredentials made = draw();
+        RootCredentials credentials = random();
         PemFiles.writePrivate(
                 file,
                 "%s%n%s = %s%n%s = %s%n"
-                        .formatted(PROFILE, ACCESS_KEY, made.accessKey, SECRET, made.secret));
-        return made;
+                        .formatted(PROFILE, ACCESS_KEY, credentials.accessKey, SECRET, credentials.secret));
+        return credentials;
     }
 
     /**

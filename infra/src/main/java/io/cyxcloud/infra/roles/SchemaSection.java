@@ -26,11 +26,11 @@ public final class SchemaSection {
     /**
  * Installs the schema sources for this process.
  */
-    public static void learn(CyxConfig config) {
+    public static void installSources(CyxConfig config) {
         List<SchemaSource> sources = new ArrayList<>();
         sources.add(new LoggedSchemas(BrokerLink.access(config.kafka())));
         registry(config.schema()).ifPresent(sources::add);
-        SchemaBundle.events().learnFrom(sources);
+        SchemaBundle.events().setFallbackSources(sources);
     }
 
     private static Optional<SchemaRegistry> registry(CyxConfig.Schema config) {
@@ -47,8 +47,8 @@ public final class SchemaSection {
     /**
  * Installs the schema sources and publishes this version's schemas to the registry. An unavailable registry does not block startup; the next start retries.
  */
-    static void join(CyxConfig config) {
-        learn(config);
+    static void installAndPublish(CyxConfig config) {
+        installSources(config);
         registry(config.schema())
                 .ifPresent(registry -> {
                     try {

@@ -3,15 +3,15 @@ package io.cyxcloud.infra.roles;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.events.identity.IdentityCommand;
-import io.cyxcloud.events.identity.SealedSecret;
+import io.cyxcloud.events.identity.EncryptedSecret;
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.query.IdentityReply;
 import io.cyxcloud.events.state.EntityRow;
 import io.cyxcloud.events.state.UserRow;
 import io.cyxcloud.infra.broker.BrokerLink;
 import io.cyxcloud.infra.config.CyxConfig;
-import io.cyxcloud.ingest.seal.SecretSealer;
-import io.cyxcloud.placement.client.Identities;
+import io.cyxcloud.ingest.seal.SecretCipher;
+import io.cyxcloud.placement.client.IdentityClient;
 import io.cyxcloud.s3.identity.AccessKeyPair;
 import java.io.IOException;
 import java.time.Duration;
@@ -25,8 +25,8 @@ public final class UserRegistry implements AutoCloseable {
     private static final Duration DEADLINE = Duration.ofSeconds(10);
 
     private final CyxConfig config;
-    private final Closeables opened = new Closeables();
-    private final Identities identities;
+    private final CloseableStack opened = new CloseableStack();
+    private final IdentityClient identities;
 
     private UserRegistry(CyxConfig config) {
         this.config = config;
@@ -35,10 +35,10 @@ public final class UserRegistry implements AutoCloseable {
                         new EventLog(
                                 BrokerLink.access(config.kafka()),
                                 "cyxcloud-user",
-                                EventLog.Limits.PROMPT));
+                                EventLog.Limits.LOW_LATENCY));
         this.identities =
                 opened.add(
-                        Identities.connect(
+                        IdentityClient.connect(
                                 ProcessContext.instances(config),
                                 TlsSection.files(config.tls()),
                                 log,
@@ -85,9 +85,9 @@ public final class UserRegistry implements AutoCloseable {
  * Encrypts a secret under the gateways' master key.
  * @throws io.cyxcloud.infra.OperatorException if the key file is missing or cannot be opened
  */
-    public SealedSecret seal(AccessKeyPair pair) throws IOException {
-        return new SecretSealer(KeySection.existing(config.ingest()))
-                .seal(pair.accessKey(), pair.secret());
+    public EncryptedSecret encryptSecret(AccessKeyPair pair) throws IOException {
+        return new SecretCipher(KeySection.openExisting(config.ingest()))
+                .encrypt(pair.accessKey(), pair.secret());
     }
 
     @Override

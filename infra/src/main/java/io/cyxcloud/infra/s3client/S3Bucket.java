@@ -19,18 +19,18 @@ import java.util.TreeMap;
  */
 public final class S3Bucket implements AutoCloseable {
     private static final int ATTEMPTS_MAX = 5;
-    private static final Duration PAUSE_MIN = Duration.ofMillis(200);
-    private static final Duration CONNECT_MAX = Duration.ofSeconds(10);
-    private static final Duration REQUEST_MAX = Duration.ofMinutes(2);
+    private static final Duration BACKOFF_MIN = Duration.ofMillis(200);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(2);
 
     private static final int OK = 200;
     private static final int NOT_FOUND = 404;
     private static final int CONFLICT = 409;
-    private static final int EXISTS = 412;
+    private static final int PRECONDITION_FAILED = 412;
     private static final int SLOW_DOWN = 429;
     private static final int SERVER_ERROR = 500;
 
-    private final HttpClient http = HttpClient.newBuilder().connectTimeout(CONNECT_MAX).build();
+    private final HttpClient http = HttpClient.newBuilder().connectTimeout(CONNECT_TIMEOUT).build();
     private final URI endpoint;
     private final String name;
     private final RequestSigner signer;
@@ -49,10 +49,10 @@ public final class S3Bucket implements AutoCloseable {
     }
 
     public Optional<byte[]> get(String key) throws IOException, InterruptedException {
-        HttpResponse<byte[]> answer = send("GET", key, new byte[0], false);
-        return answer.statusCode() == NOT_FOUND
+        HttpResponse<byte[]> response = send("GET", key, new byte[0], false);
+        return response.statusCode() == NOT_FOUND
                 ? Optional.empty()
-                : Optional.of(require(answer, key));
+                : Optional.of(require(response, key));
     }
 
     public void put(String key, byte[] content) throws IOException, InterruptedException {
@@ -63,12 +63,12 @@ public final class S3Bucket implements AutoCloseable {
  * Writes an object unless the key already exists.
  * @return whether the object was written
  */
-    public boolean putNew(String key, byte[] content) throws IOException, InterruptedException {
-        HttpResponse<byte[]> answer = send("PUT", key, content, true);
-        if (answer.statusCode() == EXISTS) {
+    public boolean putIfAbsent(String key, byte[] content) throws IOException, InterruptedException {
+        HttpResponse<byte[]> response = send("PUT", key, content, true);
+        if (response.statusCode() == PRECONDITION_FAILED) {
             return false;
         }
-        var _ = require(answer, key);
+        var _ = require(response, key);
         return true;
     }
 
@@ -82,47 +82,47 @@ public final class S3Bucket implements AutoCloseable {
         return "bucket " + name + " at " + endpoint;
     }
 
-    private HttpResponse<byte[]> send(String method, String key, byte[] body, boolean onlyNew)
+    private HttpResponse<byte[]> send(String method, String key, byte[] body, boolean ifAbsent)
             throws IOException, InterruptedException {
-        Duration pause = PAUSE_MIN;
+        Duration backoff = BACKOFF_MIN;
         for (int attempt = 1; ; attempt++) {
             try {
-                HttpResponse<byte[]> answer =
-                        http.send(request(method, key, body, onlyNew), BodyHandlers.ofByteArray());
-                if (!passes(answer.statusCode()) || attempt == ATTEMPTS_MAX) {
-                    return answer;
+                HttpResponse<byte[]> response =
+                        http.send(request(method, key, body, ifAbsent), BodyHandlers.ofByteArray());
+                if (!isRetryable(response.statusCode()) || attempt == ATTEMPTS_MAX) {
+                    return response;
                 }
             } catch (IOException e) {
                 if (attempt == ATTEMPTS_MAX) {
                     throw new IOException(this + " is unreachable: " + e, e);
                 }
             }
-            Thread.sleep(pause);
-            pause = pause.multipliedBy(2);
+            Thread.sleep(backoff);
+            backoff = backoff.multipliedBy(2);
         }
     }
 
     /**
  * Includes 409, which S3 returns while a concurrent write of the same key is in progress.
  */
-    private static boolean passes(int status) {
+    private static boolean isRetryable(int status) {
         return status >= SERVER_ERROR || status == SLOW_DOWN || status == CONFLICT;
     }
 
-    private HttpRequest request(String method, String key, byte[] body, boolean onlyNew) {
+    private HttpRequest request(String method, String key, byte[] body, boolean ifAbsent) {
         String path = "/" + name + (key.isEmpty() ? "" : "/" + encoded(key));
         String hash = RequestSigner.sha256(body);
         TreeMap<String, String> headers = new TreeMap<>();
         headers.put("host", endpoint.getRawAuthority());
         headers.put("x-amz-date", RequestSigner.timestamp(Instant.now()));
         headers.put("x-amz-content-sha256", hash);
-        if (onlyNew) {
+        if (ifAbsent) {
             headers.put("if-none-match", "*");
         }
         String authorization = signer.authorization(method, path, "", headers, hash);
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(endpoint.resolve(path))
-                        .timeout(REQUEST_MAX)
+                        .timeout(REQUEST_TIMEOUT)
                         .header("authorization", authorization)
                         .method(method, BodyPublishers.ofByteArray(body));
         headers.remove("host"); // HttpClient sets this header itself.
@@ -138,11 +138,11 @@ public final class S3Bucket implements AutoCloseable {
                 .replace("%2F", "/");
     }
 
-    private byte[] require(HttpResponse<byte[]> answer, String what) throws IOException {
-        if (answer.statusCode() != OK) {
+    private byte[] require(HttpResponse<byte[]> response, String subject) throws IOException {
+        if (response.statusCode() != OK) {
             throw new IOException(
-                    "%s: %s returned %d %s".formatted(what, this, answer.statusCode(), new String(answer.body(), StandardCharsets.UTF_8)));
+                    "%s: %s returned %d %s".formatted(subject, this, response.statusCode(), new String(response.body(), StandardCharsets.UTF_8)));
         }
-        return answer.body();
+        return response.body();
     }
 }

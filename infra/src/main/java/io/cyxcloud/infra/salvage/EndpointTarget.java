@@ -1,9 +1,9 @@
 package io.cyxcloud.infra.salvage;
 
 import io.cyxcloud.events.object.StreamOrigin;
-import io.cyxcloud.infra.process.FolderTree;
+import io.cyxcloud.infra.process.DirectoryTree;
 import io.cyxcloud.infra.salvage.core.FoundVersion;
-import io.cyxcloud.infra.transfer.Place.Remote;
+import io.cyxcloud.infra.transfer.TransferLocation.Remote;
 import io.cyxcloud.infra.transfer.S3Endpoint;
 import io.cyxcloud.infra.transfer.Transfers;
 import java.io.IOException;
@@ -36,18 +36,18 @@ public final class EndpointTarget implements SalvageTarget, AutoCloseable {
         for (String bucket : buckets) {
             endpoint.createBucket(bucket);
             if (versioned) {
-                endpoint.keepVersions(bucket);
+                endpoint.enableVersioning(bucket);
             }
         }
     }
 
     @Override
-    public void take(FoundVersion version, Path file) {
+    public void store(FoundVersion version, Path file) {
         StreamOrigin origin = version.origin();
         transfers.upload(
                 file,
                 new Remote(origin.bucket(), origin.key()),
-                new Transfers.Traits(
+                new Transfers.ObjectAttributes(
                         version.storageClass(),
                         origin.headers(),
                         origin.userMetadata(),
@@ -63,6 +63,6 @@ public final class EndpointTarget implements SalvageTarget, AutoCloseable {
     public void close() throws IOException {
         transfers.close();
         endpoint.close();
-        FolderTree.delete(scratch);
+        DirectoryTree.delete(scratch);
     }
 }

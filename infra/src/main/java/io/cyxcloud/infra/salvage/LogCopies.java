@@ -2,10 +2,10 @@ package io.cyxcloud.infra.salvage;
 
 import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.archive.Archive;
-import io.cyxcloud.infra.archive.ArchiveFolder;
-import io.cyxcloud.infra.archive.CutChain;
+import io.cyxcloud.infra.archive.ArchiveDirectory;
+import io.cyxcloud.infra.archive.ManifestChain;
 import io.cyxcloud.infra.archive.LogCopy;
-import io.cyxcloud.infra.archive.core.Cut;
+import io.cyxcloud.infra.archive.core.ExportManifest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,55 +21,55 @@ import java.util.stream.Stream;
  * Finds the copies of the event log that nodes store next to their shards.
  */
 final class LogCopies {
-    private record Copy(Archive archive, Cut last) {}
+    private record Copy(Archive archive, ExportManifest last) {}
 
     private LogCopies() {}
 
     /**
  * Reads the newest intact copy, or returns empty if there is none.
  */
-    static Optional<LoggedObjects> read(List<Path> disks, Consumer<String> says)
+    static Optional<LoggedObjects> read(List<Path> disks, Consumer<String> progress)
             throws IOException {
-        for (Copy copy : newestFirst(disks, says)) {
+        for (Copy copy : newestFirst(disks, progress)) {
             try {
                 LoggedObjects read = LoggedObjects.read(copy.archive(), copy.last());
-                says.accept(
+                progress.accept(
                         "inline objects are restored as of %s, from the log copy in %s".formatted(Instant.ofEpochMilli(copy.last().madeMs()), copy.archive()));
                 return Optional.of(read);
             } catch (IOException | RuntimeException e) {
-                says.accept("skipped: " + copy.archive() + ": " + e.getMessage());
+                progress.accept("skipped: " + copy.archive() + ": " + e.getMessage());
             }
         }
-        says.accept(
+        progress.accept(
                 "no copy of the log found (node.logCopyMax): objects up to ingest.inlineSizeMax exist only in the log and cannot be restored");
         return Optional.empty();
     }
 
-    private static List<Copy> newestFirst(List<Path> disks, Consumer<String> says)
+    private static List<Copy> newestFirst(List<Path> disks, Consumer<String> progress)
             throws IOException {
         List<Copy> copies = new ArrayList<>();
-        for (Path folder : folders(disks)) {
-            Archive archive = new ArchiveFolder(folder);
+        for (Path directory : directories(disks)) {
+            Archive archive = new ArchiveDirectory(directory);
             try {
-                copies.add(new Copy(archive, new CutChain(archive).lastWhole()));
+                copies.add(new Copy(archive, new ManifestChain(archive).lastConsistent()));
             } catch (IOException | OperatorException e) {
-                says.accept("skipped: " + e.getMessage());
+                progress.accept("skipped: " + e.getMessage());
             }
         }
         copies.sort(Comparator.comparingLong((Copy copy) -> copy.last().madeMs()).reversed());
         return copies;
     }
 
-    private static List<Path> folders(List<Path> disks) throws IOException {
-        List<Path> folders = new ArrayList<>();
+    private static List<Path> directories(List<Path> disks) throws IOException {
+        List<Path> directories = new ArrayList<>();
         for (Path disk : disks) {
-            Path copies = disk.resolve(LogCopy.FOLDER);
+            Path copies = disk.resolve(LogCopy.DIRECTORY);
             if (Files.isDirectory(copies)) {
                 try (Stream<Path> clusters = Files.list(copies)) {
-                    folders.addAll(clusters.filter(Files::isDirectory).toList());
+                    directories.addAll(clusters.filter(Files::isDirectory).toList());
                 }
             }
         }
-        return folders;
+        return directories;
     }
 }

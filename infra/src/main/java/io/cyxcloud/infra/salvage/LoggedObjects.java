@@ -9,12 +9,12 @@ import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.infra.archive.Archive;
-import io.cyxcloud.infra.archive.CutChain;
-import io.cyxcloud.infra.archive.core.Cut;
-import io.cyxcloud.infra.process.FolderTree;
+import io.cyxcloud.infra.archive.ManifestChain;
+import io.cyxcloud.infra.archive.core.ExportManifest;
+import io.cyxcloud.infra.process.DirectoryTree;
 import io.cyxcloud.infra.salvage.core.FoundVersion;
-import io.cyxcloud.infra.salvage.core.SmallObjects;
-import io.cyxcloud.placement.streams.DiskRows;
+import io.cyxcloud.infra.salvage.core.InlineObjectFold;
+import io.cyxcloud.placement.streams.StandaloneRocksStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,23 +29,23 @@ final class LoggedObjects implements AutoCloseable {
     private static final RecordDecoder<ObjectEvent> OBJECTS =
             RecordDecoder.lenient(Topics.OBJECT_EVENTS);
 
-    private final SmallObjects objects = new SmallObjects();
-    private final Path folder;
-    private final DiskRows bytes; // Keyed by wrapped data key, which is unique.
+    private final InlineObjectFold objects = new InlineObjectFold();
+    private final Path directory;
+    private final StandaloneRocksStore bytes; // Keyed by wrapped data key, which is unique.
 
     private LoggedObjects() throws IOException {
-        this.folder = Files.createTempDirectory("cyxcloud-salvage-log");
-        this.bytes = new DiskRows(folder.resolve("bytes"));
+        this.directory = Files.createTempDirectory("cyxcloud-salvage-log");
+        this.bytes = new StandaloneRocksStore(directory.resolve("bytes"));
     }
 
     /**
  * Reads an export.
  * @throws io.cyxcloud.infra.OperatorException if the export is damaged
  */
-    static LoggedObjects read(Archive archive, Cut last) throws IOException {
+    static LoggedObjects read(Archive archive, ExportManifest last) throws IOException {
         LoggedObjects read = new LoggedObjects();
         try {
-            new CutChain(archive).walk(last, (_, records) -> records.forEach(read::fold));
+            new ManifestChain(archive).scan(last, (_, records) -> records.forEach(read::fold));
             return read;
         } catch (IOException | RuntimeException e) {
             read.close();
@@ -60,31 +60,31 @@ final class LoggedObjects implements AutoCloseable {
     /**
  * Returns the inline body with its spilled bytes restored.
  */
-    synchronized Inline whole(Inline body) {
-        byte[] sealed = bytes.get(name(body));
-        if (sealed == null) {
+    synchronized Inline withBytes(Inline body) {
+        byte[] ciphertext = bytes.get(rowKey(body));
+        if (ciphertext == null) {
             throw new IllegalStateException("the inline body is not in this export");
         }
-        return new Inline(body.key(), Bytes.copyOf(sealed), body.lengthBytes());
+        return new Inline(body.key(), Bytes.copyOf(ciphertext), body.lengthBytes());
     }
 
     private void fold(LoggedRecord record) {
         if (record.topic().equals(Topics.BUCKET_EVENTS.name())) {
             record.read(BUCKETS).ifPresent(objects::apply);
         } else if (record.topic().equals(Topics.OBJECT_EVENTS.name())) {
-            record.read(OBJECTS).map(this::apart).ifPresent(objects::apply);
+            record.read(OBJECTS).map(this::spillBody).ifPresent(objects::apply);
         }
     }
 
     /**
  * Spills the bytes of an inline body to disk and returns the event without them.
  */
-    private ObjectEvent apart(ObjectEvent event) {
+    private ObjectEvent spillBody(ObjectEvent event) {
         if (!(event instanceof ObjectCommitted committed)
                 || !(committed.version().body() instanceof Inline body)) {
             return event;
         }
-        bytes.put(name(body), body.sealed().toArray());
+        bytes.put(rowKey(body), body.ciphertext().toArray());
         return new ObjectCommitted(
                 committed.commandId(),
                 committed.bucket(),
@@ -97,13 +97,13 @@ final class LoggedObjects implements AutoCloseable {
                 committed.nullVersion());
     }
 
-    private static org.apache.kafka.common.utils.Bytes name(Inline body) {
+    private static org.apache.kafka.common.utils.Bytes rowKey(Inline body) {
         return org.apache.kafka.common.utils.Bytes.wrap(body.key().wrapped().toArray());
     }
 
     @Override
     public void close() throws IOException {
         bytes.close();
-        FolderTree.delete(folder);
+        DirectoryTree.delete(directory);
     }
 }

@@ -9,7 +9,7 @@ import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.events.value.StreamManifest;
-import io.cyxcloud.infra.salvage.DiskSurvey.Code;
+import io.cyxcloud.infra.salvage.StreamLabelScanner.Coding;
 import io.cyxcloud.infra.salvage.core.FoundObject;
 import io.cyxcloud.infra.salvage.core.FoundStream;
 import io.cyxcloud.infra.salvage.core.FoundVersion;
@@ -44,12 +44,12 @@ import org.jspecify.annotations.Nullable;
  * Restores objects from the disks of stopped nodes, using the normal read path. Blocking; an instance supports one run.
  */
 public final class Salvage implements AutoCloseable {
-    private static final int AT_ONCE = 8;
+    private static final int PARALLELISM = 8;
 
-    private final NodeDisks disks;
+    private final OfflineDisks disks;
     private final InlineBodies inlineBodies;
-    private final List<Code> codes = new ArrayList<>();
-    private final Consumer<String> says;
+    private final List<Coding> codings = new ArrayList<>();
+    private final Consumer<String> progress;
     private final LongAdder versions = new LongAdder();
     private final LongAdder bytes = new LongAdder();
     private final LongAdder failed = new LongAdder();
@@ -59,25 +59,25 @@ public final class Salvage implements AutoCloseable {
  * @param buckets the bucket names; empty for all buckets
  * @param allVersions whether to restore older versions too
  */
-    public record Wanted(Set<String> buckets, boolean allVersions) {
-        public Wanted {
+    public record Selection(Set<String> buckets, boolean allVersions) {
+        public Selection {
             buckets = Set.copyOf(buckets);
         }
     }
 
     /**
  * Opens all disks under the given directories.
- * @param says receives progress lines
+ * @param progress receives progress lines
  */
-    public Salvage(List<Path> folders, KeyRing keys, Consumer<String> says) throws IOException {
-        this.disks = NodeDisks.open(folders, says);
-        this.says = says;
+    public Salvage(List<Path> directories, KeyRing keys, Consumer<String> progress) throws IOException {
+        this.disks = OfflineDisks.open(directories, progress);
+        this.progress = progress;
         for (StorageClass storageClass : StorageClass.ALL) {
             ChunkDirectory directory = disks.directory(storageClass);
             DataPath path =
                     new DataPath(
-                            IngestConfig.DEFAULT, directory, disks, keys, new Silence(), "salvage");
-            codes.add(new Code(storageClass, directory, path));
+                            IngestConfig.DEFAULT, directory, disks, keys, new NoOpLog(), "salvage");
+            codings.add(new Coding(storageClass, directory, path));
         }
         this.inlineBodies = new InlineBodies(keys);
     }
@@ -85,23 +85,23 @@ public final class Salvage implements AutoCloseable {
     /**
  * Restores the selected objects to the target.
  */
-    public SalvageReport run(Wanted wanted, SalvageTarget target) throws IOException {
-        says.accept("reading stream labels on %d disks".formatted(disks.count()));
-        DiskSurvey survey = new DiskSurvey(disks, codes, says);
-        List<FoundStream> streams = survey.run();
-        Optional<LoggedObjects> logged = LogCopies.read(disks.folders(), says);
+    public SalvageReport run(Selection selection, SalvageTarget target) throws IOException {
+        progress.accept("reading stream labels on %d disks".formatted(disks.count()));
+        StreamLabelScanner scanner = new StreamLabelScanner(disks, codings, progress);
+        List<FoundStream> streams = scanner.run();
+        Optional<LoggedObjects> logged = LogCopies.read(disks.directories(), progress);
         try {
             List<FoundVersion> small = logged.map(LoggedObjects::versions).orElse(List.of());
-            List<FoundObject> objects = wanted(wanted, FoundObject.of(streams, small));
-            says.accept(
+            List<FoundObject> objects = select(selection, FoundObject.of(streams, small));
+            progress.accept(
                     "found %,d objects in %,d streams and %,d bodies in the log"
                             .formatted(objects.size(), streams.size(), small.size()));
             target.begin(new TreeSet<>(objects.stream().map(FoundObject::bucket).toList()));
-            bringBack(objects, logged.orElse(null), target);
+            restore(objects, logged.orElse(null), target);
             return new SalvageReport(
-                    survey.streamCount(),
-                    survey.unlabelledCount(),
-                    survey.incompleteCount(),
+                    scanner.streamCount(),
+                    scanner.unlabelledCount(),
+                    scanner.incompleteCount(),
                     small.size(),
                     objects.size(),
                     versions.sum(),
@@ -114,26 +114,26 @@ public final class Salvage implements AutoCloseable {
         }
     }
 
-    private static List<FoundObject> wanted(Wanted wanted, List<FoundObject> objects) {
+    private static List<FoundObject> select(Selection selection, List<FoundObject> objects) {
         return objects.stream()
                 .filter(object ->
-                        wanted.buckets().isEmpty() || wanted.buckets().contains(object.bucket()))
-                .map(object -> wanted.allVersions() ? object : object.newest())
+                        selection.buckets().isEmpty() || selection.buckets().contains(object.bucket()))
+                .map(object -> selection.allVersions() ? object : object.newest())
                 .toList();
     }
 
-    private void bringBack(
+    private void restore(
             List<FoundObject> objects, @Nullable LoggedObjects logged, SalvageTarget target) {
         try (ExecutorService workers =
-                Executors.newFixedThreadPool(AT_ONCE, Thread.ofVirtual().factory())) {
+                Executors.newFixedThreadPool(PARALLELISM, Thread.ofVirtual().factory())) {
             objects.forEach(object ->
                     workers.execute(() ->
                             object.versions()
-                                    .forEach(version -> bringBack(version, logged, target))));
+                                    .forEach(version -> restore(version, logged, target))));
         }
     }
 
-    private void bringBack(
+    private void restore(
             FoundVersion version, @Nullable LoggedObjects logged, SalvageTarget target) {
         Path file = target.scratch().resolve("." + UUID.randomUUID() + ".part");
         try {
@@ -144,14 +144,14 @@ public final class Salvage implements AutoCloseable {
                                 file,
                                 inlineBodies
                                         .with(key(version))
-                                        .open(requireNonNull(logged).whole(body)));
+                                        .decrypt(requireNonNull(logged).withBytes(body)));
             }
-            target.take(version, file);
+            target.store(version, file);
             versions.increment();
             bytes.add(version.sizeBytes());
         } catch (IOException | RuntimeException e) {
             failed.increment();
-            says.accept("not restored: " + version + ": " + e.getMessage());
+            progress.accept("not restored: " + version + ": " + e.getMessage());
         } finally {
             delete(file);
         }
@@ -177,7 +177,7 @@ public final class Salvage implements AutoCloseable {
     }
 
     private StreamReader reader(FoundVersion version) {
-        return codes.stream()
+        return codings.stream()
                 .filter(code -> code.storageClass().name().equals(version.storageClass()))
                 .findFirst()
                 .orElseThrow()
@@ -188,9 +188,9 @@ public final class Salvage implements AutoCloseable {
 
     private static KeyChoice key(FoundVersion version) {
         return switch (version.origin().encryption()) {
-            case null -> KeyChoice.USUAL;
-            case Encryption.ByNamedKey named -> KeyChoice.named(named.name(), named.context());
-            case Encryption.ByClientKey _ ->
+            case null -> KeyChoice.DEFAULT;
+            case Encryption.KmsEncryption named -> KeyChoice.named(named.name(), named.context());
+            case Encryption.CustomerKeyEncryption _ ->
                     throw new IllegalStateException("it is encrypted with a customer-provided key (SSE-C)");
         };
     }
@@ -199,7 +199,7 @@ public final class Salvage implements AutoCloseable {
         try {
             Files.deleteIfExists(file);
         } catch (IOException e) {
-            says.accept("could not delete " + file + ": " + e.getMessage());
+            progress.accept("could not delete " + file + ": " + e.getMessage());
         }
     }
 
@@ -211,7 +211,7 @@ public final class Salvage implements AutoCloseable {
     /**
  * Discards events, because salvage runs without an event log.
  */
-    private static final class Silence implements DataPathLog {
+    private static final class NoOpLog implements DataPathLog {
         @Override
         public CompletableFuture<?> append(PlacementEvent event) {
             return CompletableFuture.completedFuture(null);

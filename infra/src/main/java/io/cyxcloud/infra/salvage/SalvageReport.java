@@ -23,7 +23,7 @@ public record SalvageReport(
     /**
  * Returns whether every identified version was restored.
  */
-    public boolean isWhole() {
+    public boolean isComplete() {
         return failedCount == 0;
     }
 }

@@ -18,7 +18,7 @@ public interface SalvageTarget {
  * Stores a version. The versions of an object arrive sequentially, oldest first.
  * @param file the content, on the file system of {@link #scratch}; the target may move it
  */
-    void take(FoundVersion version, Path file) throws IOException;
+    void store(FoundVersion version, Path file) throws IOException;
 
     /**
  * Returns a directory for temporary files.

@@ -7,7 +7,7 @@ import io.cyxcloud.events.settlement.SettlementEvent.PayoutPlanned;
 import io.cyxcloud.events.settlement.SignedPayment;
 import io.cyxcloud.events.usage.Day;
 import io.cyxcloud.infra.OperatorException;
-import io.cyxcloud.infra.settlement.Ledger.Outcome;
+import io.cyxcloud.infra.settlement.PaymentLedger.Outcome;
 import io.cyxcloud.infra.settlement.core.Payout;
 import io.cyxcloud.infra.settlement.core.Payout.Step;
 import java.time.InstantSource;
@@ -21,10 +21,10 @@ public final class Settlement {
     /**
  * A run fails after this many voided payments, so that an operator investigates.
  */
-    private static final int VOID_MAX = 3;
+    private static final int VOIDED_PAYMENTS_MAX = 3;
 
-    private final Journal journal;
-    private final Ledger ledger;
+    private final SettlementJournal journal;
+    private final PaymentLedger ledger;
     private final InstantSource clock;
     private final Map<Day, Payout> payouts = new HashMap<>();
 
@@ -32,7 +32,7 @@ public final class Settlement {
  * Creates a settlement.
  * @param journal an unread journal, of which this instance is the only reader
  */
-    public Settlement(Journal journal, Ledger ledger, InstantSource clock) {
+    public Settlement(SettlementJournal journal, PaymentLedger ledger, InstantSource clock) {
         this.journal = journal;
         this.ledger = ledger;
         this.clock = clock;
@@ -55,7 +55,7 @@ public final class Settlement {
         while (true) {
             switch (payout.next()) {
                 case Step.Sign(var batch, var transfers) -> {
-                    SignedPayment payment = ledger.sign(note(day, batch), transfers);
+                    SignedPayment payment = ledger.sign(memo(day, batch), transfers);
                     journal.append(new PaymentSigned(day, batch, payment, clock.millis()));
                 }
                 case Step.Settle(var batch, var payment) -> {
@@ -69,7 +69,7 @@ public final class Settlement {
                                     new PaymentVoided(
                                             day, batch, reference, reason, clock.millis()));
                             voidCount++;
-                            if (voidCount == VOID_MAX) {
+                            if (voidCount == VOIDED_PAYMENTS_MAX) {
                                 throw new OperatorException(
                                         "the payout is incomplete; run the command again to resume: " + reason);
                             }
@@ -95,7 +95,7 @@ public final class Settlement {
     /**
  * Returns a memo that distinguishes payments of equal amounts on different days.
  */
-    private static String note(Day day, int batch) {
+    private static String memo(Day day, int batch) {
         return "cyxcloud " + day + " " + batch;
     }
 }

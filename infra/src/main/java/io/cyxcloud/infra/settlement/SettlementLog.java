@@ -13,13 +13,13 @@ import java.util.function.Consumer;
 /**
  * Stores the settlement journal in a single-partition topic. Not thread-safe.
  */
-public final class SettlementLog implements Journal, AutoCloseable {
+public final class SettlementLog implements SettlementJournal, AutoCloseable {
     private final EventLog log;
     private final EventTail<SettlementEvent> tail;
 
     public SettlementLog(KafkaAccess kafka) {
         this.tail = new EventTail<>(kafka, Topics.SETTLEMENT_EVENTS, EventTail.From.BEGINNING);
-        this.log = new EventLog(kafka, "cyxcloud-settlement", EventLog.Limits.PROMPT);
+        this.log = new EventLog(kafka, "cyxcloud-settlement", EventLog.Limits.LOW_LATENCY);
     }
 
     @Override

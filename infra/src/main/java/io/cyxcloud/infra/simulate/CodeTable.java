@@ -11,40 +11,40 @@ final class CodeTable {
     private static final byte UNKNOWN = -2;
 
     private final CodeFamily family;
-    private final byte[] survived;
+    private final byte[] lossesSurvived;
 
     CodeTable(CodeFamily family) {
         this.family = family;
-        survived = new byte[1 << family.totalShards()];
-        Arrays.fill(survived, UNKNOWN);
+        lossesSurvived = new byte[1 << family.totalShards()];
+        Arrays.fill(lossesSurvived, UNKNOWN);
     }
 
     /**
  * Returns whether these shards suffice to rebuild all others.
  */
     boolean isDecodable(int mask) {
-        return survived(mask) >= 0;
+        return lossesSurvived(mask) >= 0;
     }
 
     /**
  * Returns how many arbitrary further losses these shards survive, or -1 if they are not decodable.
  */
-    int survived(int mask) {
-        if (survived[mask] == UNKNOWN) {
+    int lossesSurvived(int mask) {
+        if (lossesSurvived[mask] == UNKNOWN) {
             boolean decodable = family.isDecodable(BitSet.valueOf(new long[] {mask}));
             int worst = decodable ? family.totalShards() : -1;
-            for (int left = mask; worst >= 0 && left != 0; left &= left - 1) {
-                worst = Math.min(worst, 1 + survived(mask & ~(left & -left)));
+            for (int remaining = mask; worst >= 0 && remaining != 0; remaining &= remaining - 1) {
+                worst = Math.min(worst, 1 + lossesSurvived(mask & ~(remaining & -remaining)));
             }
-            survived[mask] = (byte) worst;
+            lossesSurvived[mask] = (byte) worst;
         }
-        return survived[mask];
+        return lossesSurvived[mask];
     }
 
     /**
  * Returns whether the other shards in the mask can rebuild the shard at {@code index}.
  */
-    boolean gives(int mask, int index) {
+    boolean canRebuild(int mask, int index) {
         BitSet others = BitSet.valueOf(new long[] {mask & ~(1 << index)});
         return family.sources(index, new BitSet(), others).isPresent();
     }

@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores rows in primitive arrays, and as objects only if the arrays cannot reproduce them exactly. A chunk that is fully redundant or awaiting repair takes about 50 bytes; one under repair is an object.
  */
-final class CompactRows implements Rows {
+final class CompactRows implements SimRowStore {
     private final RowShape shape;
     private final ShardTable places;
 
     /**
  * Bit i is set if shard i was last reported missing.
  */
-    private final char[] told;
+    private final char[] reportedMissing;
 
     /**
  * The start time of each compressed repair row, or 0 if there is none.
@@ -37,7 +37,7 @@ final class CompactRows implements Rows {
     CompactRows(RowShape shape, ShardTable places, int chunks) {
         this.shape = shape;
         this.places = places;
-        told = new char[chunks];
+        reportedMissing = new char[chunks];
         sinceMs = new long[chunks];
         dueMs = new long[chunks];
         repairMissing = new char[chunks];
@@ -46,7 +46,7 @@ final class CompactRows implements Rows {
     @Override
     public ChunkRow chunk(int chunk) {
         ChunkRow object = chunkObjects.get(chunk);
-        return object != null ? object : shape.row(shape.places(places, chunk), told[chunk]);
+        return object != null ? object : shape.row(shape.places(places, chunk), reportedMissing[chunk]);
     }
 
     @Override
@@ -55,7 +55,7 @@ final class CompactRows implements Rows {
         places(chunk, row.holders());
         chunkObjects.remove(chunk);
         if (shape.fits(row)) {
-            told[chunk] = (char) RowShape.mask(requireNonNull(row.told()).missing());
+            reportedMissing[chunk] = (char) RowShape.mask(requireNonNull(row.emittedHealth()).missing());
         }
         if (!chunk(chunk).equals(row)) {
             chunkObjects.put(chunk, row);
@@ -107,19 +107,19 @@ final class CompactRows implements Rows {
         int missing = repairMissing[chunk];
         return RepairRow.of(
                 shape.health(missing).missing(),
-                shape.health(missing).leftCount(),
+                shape.health(missing).availableCount(),
                 shape.survey(shape.places(places, chunk)),
                 sinceMs[chunk],
                 dueMs[chunk]);
     }
 
     @Override
-    public boolean isOldNews(int chunk, boolean[] down) {
+    public boolean isHealthUnchanged(int chunk, boolean[] down) {
         if (!chunkObjects.isEmpty() && chunkObjects.containsKey(chunk)) {
             return false;
         }
         int all = (1 << shape.total()) - 1;
-        return (all & ~places.left(chunk, down)) == told[chunk];
+        return (all & ~places.availableMask(chunk, down)) == reportedMissing[chunk];
     }
 
     @Override

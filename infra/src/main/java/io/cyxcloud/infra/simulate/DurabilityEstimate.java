@@ -33,10 +33,10 @@ public record DurabilityEstimate(
                 plan.rates().nodeLosses()
                         + plan.rates().diskLosses() / plan.disks()
                         + plan.rates().rackLosses();
-        Durations[] restored = outcome.measured().restored;
+        DurationHistogram[] restored = outcome.measured().restored;
         List<List<Double>> samples = new ArrayList<>();
         List<Integer> measured = new ArrayList<>();
-        Durations last = restored[1];
+        DurationHistogram last = restored[1];
         int survived = scheme.family().lossesSurvived(); // This is the worst case, which is pessimistic for LRC.
         for (int lost = 1; lost <= survived; lost++) {
             if (restored[lost].count() > 0) {
@@ -65,7 +65,7 @@ public record DurabilityEstimate(
         return FailureModel.nines(monteCarlo.meanYearsToLoss());
     }
 
-    private static List<Double> samples(Durations durations) {
+    private static List<Double> samples(DurationHistogram durations) {
         List<Double> samples = new ArrayList<>();
         for (int i = 0; i < SAMPLES && durations.count() > 0; i++) {
             samples.add(Math.max(1.0, (double) durations.quantileMs((i + 0.5) / SAMPLES)));

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores every row as an object, which takes a few kilobytes per chunk.
  */
-final class FullRows implements Rows {
+final class FullRows implements SimRowStore {
     private final IntFunction<ChunkRow> placed;
     private final Map<Integer, ChunkRow> chunks = new HashMap<>();
     private final Map<Integer, RepairRow> repairs = new HashMap<>();
@@ -48,7 +48,7 @@ final class FullRows implements Rows {
     }
 
     @Override
-    public boolean isOldNews(int chunk, boolean[] down) {
+    public boolean isHealthUnchanged(int chunk, boolean[] down) {
         return false;
     }
 

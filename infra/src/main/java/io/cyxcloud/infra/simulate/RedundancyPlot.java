@@ -31,8 +31,8 @@ final class RedundancyPlot {
         this.outcome = outcome;
         total = outcome.plan().total();
         needed = outcome.plan().storageClass().scheme().readQuorum();
-        Timeline told = outcome.measured().told;
-        endMs = Math.max(1, told.spans().getLast().beginMs - told.beginMs());
+        RedundancyTimeline reported = outcome.measured().reported;
+        endMs = Math.max(1, reported.spans().getLast().beginMs - reported.beginMs());
     }
 
     static String svg(SimulationOutcome outcome) {
@@ -67,22 +67,22 @@ final class RedundancyPlot {
     private void lowest() {
         frame(TOP, "fewest available shards of any chunk");
         int floor = Math.max(0, needed - 2);
-        for (int left = floor; left <= total; left++) {
-            double y = y(TOP, (double) (left - floor) / (total - floor));
-            text(LEFT - 24, y + 4, Integer.toString(left));
+        for (int available = floor; available <= total; available++) {
+            double y = y(TOP, (double) (available - floor) / (total - floor));
+            text(LEFT - 24, y + 4, Integer.toString(available));
             String dash =
-                    left == needed ? "stroke-dasharray=\"6 3\" stroke=\"#d00\"" : "stroke=\"#eee\"";
+                    available == needed ? "stroke-dasharray=\"6 3\" stroke=\"#d00\"" : "stroke=\"#eee\"";
             svg.format("<path d=\"M%d %.1fH%d\" %s/>\n", LEFT, y, WIDTH - RIGHT, dash);
         }
         text(
                 WIDTH - RIGHT + 8,
                 y(TOP, (double) (needed - floor) / (total - floor)) + 4,
                 "readable");
-        Measured measured = outcome.measured();
-        ToDoubleFunction<Timeline.Span> share =
+        SimMeasurements measured = outcome.measured();
+        ToDoubleFunction<RedundancyTimeline.Span> fraction =
                 span -> (double) (Math.max(floor, span.lowest()) - floor) / (total - floor);
-        steps(TOP, measured.told, share, "#2c7fb8");
-        steps(TOP, measured.onDisks, share, "#000");
+        steps(TOP, measured.reported, fraction, "#2c7fb8");
+        steps(TOP, measured.onDisks, fraction, "#000");
         legend(TOP, 0, "#2c7fb8", "in the log");
         legend(TOP, 1, "#000", "on disks");
     }
@@ -97,15 +97,15 @@ final class RedundancyPlot {
             svg.format("<path d=\"M%d %.1fH%d\" stroke=\"#eee\"/>\n", LEFT, y, WIDTH - RIGHT);
         }
         int line = 0;
-        for (int left = total - 1; left >= Math.max(0, needed - 1); left--) {
-            int shown = left;
+        for (int available = total - 1; available >= Math.max(0, needed - 1); available--) {
+            int shown = available;
             String colour = COLOURS.get(line % COLOURS.size());
             steps(
                     top,
-                    outcome.measured().told,
-                    span -> Math.log10(Math.max(1.0, (double) span.most(shown))) / decades,
+                    outcome.measured().reported,
+                    span -> Math.log10(Math.max(1.0, (double) span.peak(shown))) / decades,
                     colour);
-            legend(top, line++, colour, left < needed ? left + " (lost)" : left + " available");
+            legend(top, line++, colour, available < needed ? available + " (lost)" : available + " available");
         }
     }
 
@@ -127,9 +127,9 @@ final class RedundancyPlot {
     }
 
     private void steps(
-            int top, Timeline timeline, ToDoubleFunction<Timeline.Span> share, String colour) {
+            int top, RedundancyTimeline timeline, ToDoubleFunction<RedundancyTimeline.Span> fraction, String colour) {
         StringBuilder path = new StringBuilder();
-        for (Timeline.Span span : timeline.spans()) {
+        for (RedundancyTimeline.Span span : timeline.spans()) {
             double x =
                     LEFT
                             + (WIDTH - LEFT - RIGHT)
@@ -139,7 +139,7 @@ final class RedundancyPlot {
                             Locale.ROOT,
                             path.isEmpty() ? "M%.1f %.1f" : "H%.1fV%.1f",
                             x,
-                            y(top, share.applyAsDouble(span))));
+                            y(top, fraction.applyAsDouble(span))));
         }
         svg.format("<path d=\"%s\" fill=\"none\" stroke=\"%s\"/>\n", path, colour);
     }
@@ -151,11 +151,11 @@ final class RedundancyPlot {
         text(x + 20, y + 4, label);
     }
 
-    private static double y(int top, double share) {
-        return top + PANEL * (1 - Math.min(1, share));
+    private static double y(int top, double fraction) {
+        return top + PANEL * (1 - Math.min(1, fraction));
     }
 
-    private void text(double x, double y, String words) {
-        svg.format("<text x=\"%.1f\" y=\"%.1f\">%s</text>\n", x, y, words);
+    private void text(double x, double y, String label) {
+        svg.format("<text x=\"%.1f\" y=\"%.1f\">%s</text>\n", x, y, label);
     }
 }

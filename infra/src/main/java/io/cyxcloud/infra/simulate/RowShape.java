@@ -1,7 +1,7 @@
 package io.cyxcloud.infra.simulate;
 
 import io.cyxcloud.events.chunk.ChunkHealth;
-import io.cyxcloud.events.chunk.ChunkSurvey;
+import io.cyxcloud.events.chunk.ChunkLayout;
 import io.cyxcloud.events.state.ChunkRow;
 import io.cyxcloud.events.state.ChunkShape;
 import io.cyxcloud.events.state.ShardHolder;
@@ -84,8 +84,8 @@ final class RowShape {
         return new ChunkRow(shape, places, total(), false, health(missing), false);
     }
 
-    ChunkSurvey survey(List<ShardHolder> places) {
-        return new ChunkSurvey(
+    ChunkLayout survey(List<ShardHolder> places) {
+        return new ChunkLayout(
                 shape.storageClass(), shape.scheme(), shape.shardSizeBytes(), places);
     }
 
@@ -93,13 +93,13 @@ final class RowShape {
  * Returns whether {@link #row} can reproduce this row from some locations and health.
  */
     boolean fits(ChunkRow row) {
-        ChunkHealth told = row.told();
+        ChunkHealth reported = row.emittedHealth();
         return shape.equals(row.shape())
                 && row.storedMax() == total()
                 && !row.released()
                 && !row.overdue()
-                && told != null
-                && told.leftCount() + told.missing().size() == total();
+                && reported != null
+                && reported.availableCount() + reported.missing().size() == total();
     }
 
     ChunkHealth health(int missing) {
@@ -109,8 +109,8 @@ final class RowShape {
 
     static List<Integer> indexes(int mask) {
         List<Integer> indexes = new ArrayList<>();
-        for (int left = mask; left != 0; left &= left - 1) {
-            indexes.add(Integer.numberOfTrailingZeros(left));
+        for (int remaining = mask; remaining != 0; remaining &= remaining - 1) {
+            indexes.add(Integer.numberOfTrailingZeros(remaining));
         }
         return List.copyOf(indexes);
     }
@@ -125,7 +125,7 @@ final class RowShape {
 
     List<ShardHolder> places(ShardTable table, int chunk) {
         List<ShardHolder> places = new ArrayList<>(total() + 2);
-        table.each(
+        table.forEach(
                 chunk,
                 (index, node, present, placed) -> places.add(holder(index, node, present, placed)));
         if (places.size() > total()) {

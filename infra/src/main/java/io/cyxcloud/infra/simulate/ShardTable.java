@@ -15,7 +15,7 @@ final class ShardTable {
  * Visits each location of a chunk's shards.
  */
     interface Visitor {
-        void place(int index, int node, boolean present, boolean placed);
+        void visit(int index, int node, boolean present, boolean placed);
     }
 
     private static final int NONE = -1;
@@ -55,14 +55,14 @@ final class ShardTable {
         return gone[chunk] == 0 && first[chunk] == NONE;
     }
 
-    void each(int chunk, Visitor visitor) {
+    void forEach(int chunk, Visitor visitor) {
         for (int index = 0; index < total; index++) {
             boolean present = (gone[chunk] & 1 << index) == 0;
-            visitor.place(index, placedOn(chunk, index), present, true);
+            visitor.visit(index, placedOn(chunk, index), present, true);
         }
         for (int at = first[chunk]; at != NONE; at = next[at]) {
             boolean present = (indexes[at] & GONE_BIT) == 0;
-            visitor.place(indexes[at] & INDEX_BITS, nodes[at], present, false);
+            visitor.visit(indexes[at] & INDEX_BITS, nodes[at], present, false);
         }
     }
 
@@ -77,19 +77,19 @@ final class ShardTable {
     /**
  * Returns the mask of shards that are present on a node that is not down.
  */
-    int left(int chunk, boolean[] down) {
-        int left = 0;
+    int availableMask(int chunk, boolean[] down) {
+        int availableMask = 0;
         for (int index = 0; index < total; index++) {
             if ((gone[chunk] & 1 << index) == 0 && !down[placedOn(chunk, index)]) {
-                left |= 1 << index;
+                availableMask |= 1 << index;
             }
         }
         for (int at = first[chunk]; at != NONE; at = next[at]) {
             if ((indexes[at] & GONE_BIT) == 0 && !down[nodes[at]]) {
-                left |= 1 << (indexes[at] & INDEX_BITS);
+                availableMask |= 1 << (indexes[at] & INDEX_BITS);
             }
         }
-        return left;
+        return availableMask;
     }
 
     /**

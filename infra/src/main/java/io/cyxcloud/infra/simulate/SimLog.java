@@ -10,15 +10,15 @@ final class SimLog {
     private static final long DELAY_MS_MIN = 2;
     private static final long DELAY_MS_MAX = 60;
     private static final long LATE_MS_MAX = 4_000;
-    private static final double LATE_SHARE = 0.002;
+    private static final double LATE_FRACTION = 0.002;
 
-    private final Agenda agenda;
-    private final Chance chance;
+    private final SimEventQueue agenda;
+    private final KeyedRandom chance;
     private final Map<Long, Long> lastMs = new HashMap<>();
-    private long unreadUntilMs;
+    private long pausedUntilMs;
     private long records;
 
-    SimLog(Agenda agenda, Chance chance) {
+    SimLog(SimEventQueue agenda, KeyedRandom chance) {
         this.agenda = agenda;
         this.chance = chance;
     }
@@ -29,7 +29,7 @@ final class SimLog {
     enum Topic {
         NODES_DOWN(0),
         SHARDS(1),
-        WORDS(2),
+        CHUNK_EVENTS(2),
         COMMANDS(3),
         OUTCOMES(4),
         RETIRED(5),
@@ -45,49 +45,49 @@ final class SimLog {
     /**
  * Writes a record now.
  */
-    void write(Topic topic, long line, Agenda.Step read) {
-        write(topic, line, 0, read);
+    void write(Topic topic, long orderingKey, SimEventQueue.Step read) {
+        write(topic, orderingKey, 0, read);
     }
 
     /**
  * Writes a record after {@code afterMs}.
  */
-    void write(Topic topic, long line, long afterMs, Agenda.Step read) {
+    void write(Topic topic, long orderingKey, long afterMs, SimEventQueue.Step read) {
         long number = records++;
-        boolean late = chance.uniform(topic.number, number, 10) < LATE_SHARE;
+        boolean late = chance.uniform(topic.number, number, 10) < LATE_FRACTION;
         long maxMs = late ? LATE_MS_MAX : DELAY_MS_MAX;
         long delayMs = chance.between(DELAY_MS_MIN, maxMs, topic.number, number, 11);
-        long key = line << 8 | topic.number;
+        long key = orderingKey << 8 | topic.number;
         long atMs =
                 Math.max(
                         readMs(agenda.nowMs() + afterMs + delayMs),
                         lastMs.getOrDefault(key, Long.MIN_VALUE));
         lastMs.put(key, atMs);
-        agenda.at(atMs, read);
+        agenda.scheduleAt(atMs, read);
     }
 
     /**
  * Returns when a record that is available at the given time is delivered.
  */
-    long readMs(long thereMs) {
-        return Math.max(thereMs, unreadUntilMs);
+    long readMs(long availableMs) {
+        return Math.max(availableMs, pausedUntilMs);
     }
 
-    boolean isRead() {
-        return agenda.nowMs() >= unreadUntilMs;
+    boolean isDelivering() {
+        return agenda.nowMs() >= pausedUntilMs;
     }
 
     /**
  * Suspends delivery until the given time.
  */
     void pause(long untilMs) {
-        unreadUntilMs = Math.max(unreadUntilMs, untilMs);
+        pausedUntilMs = Math.max(pausedUntilMs, untilMs);
     }
 
     /**
  * Returns the end of the most recent pause.
  */
-    long unreadUntilMs() {
-        return unreadUntilMs;
+    long pausedUntilMs() {
+        return pausedUntilMs;
     }
 }

@@ -33,7 +33,7 @@ final class SimNode {
     private int slowdowns;
     private long silentSinceMs = Long.MAX_VALUE;
     private long lastSilentSinceMs = Long.MAX_VALUE;
-    private long heardAgainMs;
+    private long reconnectedMs;
     private long startedMs;
     private long lostMs = Long.MAX_VALUE;
 
@@ -58,7 +58,7 @@ final class SimNode {
     /**
  * Returns whether the node can reach the log.
  */
-    boolean isHeard() {
+    boolean reachesLog() {
         return isUp() && cutOffs == 0;
     }
 
@@ -83,8 +83,8 @@ final class SimNode {
     /**
  * Returns the start of the current silence, or of one that ended within the window. Otherwise returns {@link Long#MAX_VALUE}.
  */
-    long justSilentSinceMs(long nowMs, long momentMs) {
-        boolean isPast = silentSinceMs == Long.MAX_VALUE && nowMs - heardAgainMs > momentMs;
+    long recentSilenceStartMs(long nowMs, long windowMs) {
+        boolean isPast = silentSinceMs == Long.MAX_VALUE && nowMs - reconnectedMs > windowMs;
         return isPast ? Long.MAX_VALUE : lastSilentSinceMs;
     }
 
@@ -137,7 +137,7 @@ final class SimNode {
 
     void lose(long nowMs) {
         lostMs = nowMs;
-        heard(nowMs);
+        updateSilence(nowMs);
     }
 
     void outage(boolean begins, long nowMs) {
@@ -145,21 +145,21 @@ final class SimNode {
         if (!begins && outages == 0) {
             startedMs = nowMs;
         }
-        heard(nowMs);
+        updateSilence(nowMs);
     }
 
     void cutOff(boolean begins, long nowMs) {
         cutOffs += begins ? 1 : -1;
-        heard(nowMs);
+        updateSilence(nowMs);
     }
 
     void slowdown(boolean begins) {
         slowdowns += begins ? 1 : -1;
     }
 
-    private void heard(long nowMs) {
-        if (isHeard()) {
-            heardAgainMs = nowMs;
+    private void updateSilence(long nowMs) {
+        if (reachesLog()) {
+            reconnectedMs = nowMs;
             silentSinceMs = Long.MAX_VALUE;
         } else if (silentSinceMs == Long.MAX_VALUE) {
             silentSinceMs = nowMs;

@@ -3,7 +3,7 @@ package io.cyxcloud.infra.simulate;
 import io.cyxcloud.events.node.NodeEvent;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.infra.simulate.History.Kind;
+import io.cyxcloud.infra.simulate.HistoryDigest.Kind;
 import io.cyxcloud.infra.simulate.SimLog.Topic;
 import io.cyxcloud.placement.core.placement.Placement;
 import io.cyxcloud.placement.core.placement.PlacementChoice.Chosen;
@@ -34,53 +34,53 @@ public final class Simulation {
  */
     private static final long STUCK_MS = 2 * 3_600_000;
 
-    private static final long LOOK_MS = 10_000;
+    private static final long POLL_MS = 10_000;
 
     private final SimulationPlan plan;
-    private final Rules rules;
+    private final ProductionRules rules;
     private final boolean compact;
-    private final Agenda agenda = new Agenda(BEGIN_MS);
-    private final History history = new History();
-    private final Measured measured;
-    private final Fleet fleet;
+    private final SimEventQueue agenda = new SimEventQueue(BEGIN_MS);
+    private final HistoryDigest history = new HistoryDigest();
+    private final SimMeasurements measured;
+    private final SimFleet fleet;
     private final SimLog log;
-    private final NodeWatch nodeWatch;
-    private final Pulse pulse;
-    private final Chance chance;
-    private @Nullable ChunkPlane chunks;
+    private final MembershipChecker membershipChecker;
+    private final SimHeartbeats heartbeats;
+    private final KeyedRandom chance;
+    private @Nullable SimChunkPartitions chunks;
     private List<NodeId> down = List.of();
 
     public Simulation(SimulationPlan plan) {
-        this(plan, Rules::new, true, false);
+        this(plan, ProductionRules::new, true, false);
     }
 
     /**
  * Creates a simulation for tests.
  * @param compact whether rows are compressed
- * @param everyBeat whether every heartbeat is simulated
+ * @param everyHeartbeat whether every heartbeat is simulated
  */
     Simulation(
             SimulationPlan plan,
-            Function<SimulationPlan, Rules> rules,
+            Function<SimulationPlan, ProductionRules> rules,
             boolean compact,
-            boolean everyBeat) {
+            boolean everyHeartbeat) {
         this.plan = plan;
         this.rules = rules.apply(plan);
         this.compact = compact;
-        chance = new Chance(plan.seed());
-        measured = new Measured(plan, BEGIN_MS + 2 * Pulse.MARGIN_MS);
-        fleet = new Fleet(plan, BEGIN_MS);
+        chance = new KeyedRandom(plan.seed());
+        measured = new SimMeasurements(plan, BEGIN_MS + 2 * SimHeartbeats.MARGIN_MS);
+        fleet = new SimFleet(plan, BEGIN_MS);
         log = new SimLog(agenda, chance);
-        nodeWatch = new NodeWatch(agenda, fleet, log, measured);
-        pulse =
-                new Pulse(
+        membershipChecker = new MembershipChecker(agenda, fleet, log, measured);
+        heartbeats =
+                new SimHeartbeats(
                         agenda,
                         fleet,
                         this.rules,
                         log,
                         chance,
-                        everyBeat,
-                        new Pulse.Ear() {
+                        everyHeartbeat,
+                        new SimHeartbeats.Listener() {
                             @Override
                             public void decided(List<NodeEvent> events) {
                                 Simulation.this.decided(events);
@@ -88,13 +88,13 @@ public final class Simulation {
 
                             @Override
                             public void ticked() {
-                                nodeWatch.ticked(pulse().map());
+                                membershipChecker.ticked(heartbeats().map());
                             }
                         });
     }
 
-    private Pulse pulse() {
-        return pulse;
+    private SimHeartbeats heartbeats() {
+        return heartbeats;
     }
 
     /**
@@ -104,21 +104,21 @@ public final class Simulation {
  * @throws IllegalStateException if an invariant is violated
  */
     public SimulationOutcome run(Consumer<String> progress) {
-        pulse.expect(BEGIN_MS);
-        runUntil(BEGIN_MS + 2 * Pulse.MARGIN_MS, _ -> {});
-        if (pulse.map().nodes().size() != plan.nodes()) {
-            throw new Violation(Check.DETECTION, agenda.nowMs(), "not all nodes joined");
+        heartbeats.expectChangeAt(BEGIN_MS);
+        runUntil(BEGIN_MS + 2 * SimHeartbeats.MARGIN_MS, _ -> {});
+        if (heartbeats.map().nodes().size() != plan.nodes()) {
+            throw new SimInvariantViolation(SimInvariant.DETECTION, agenda.nowMs(), "not all nodes joined");
         }
-        short[] placed = placed(pulse.map());
+        short[] placed = placed(heartbeats.map());
         RowShape shape =
-                new RowShape(plan, pulse.map().epoch(), agenda.nowMs(), n -> fleet.node(n).id);
+                new RowShape(plan, heartbeats.map().epoch(), agenda.nowMs(), n -> fleet.node(n).id);
         ShardTable places = new ShardTable(plan.total(), placed);
-        Rows rows =
+        SimRowStore rows =
                 compact
                         ? new CompactRows(shape, places, plan.chunks())
                         : new FullRows(chunk -> shape.row(shape.places(places, chunk), 0));
-        World world =
-                new World(
+        SimContext world =
+                new SimContext(
                         plan,
                         agenda,
                         chance,
@@ -126,47 +126,47 @@ public final class Simulation {
                         history,
                         rules,
                         fleet,
-                        pulse::map,
+                        heartbeats::map,
                         shape,
                         rows,
-                        new Disks(agenda, fleet, measured, shape.code(), plan.total(), placed),
+                        new SimDisks(agenda, fleet, measured, shape.code(), plan.total(), placed),
                         measured,
-                        new Watch(
+                        new RepairChecker(
                                 plan,
                                 agenda,
                                 shape.code(),
-                                new CommandWatch(plan, agenda, shape.code(), pulse::map)));
+                                new RepairCommandChecker(plan, agenda, shape.code(), heartbeats::map)));
         return run(world, progress);
     }
 
-    private SimulationOutcome run(World world, Consumer<String> progress) {
-        List<RepairTask> tasks = new ArrayList<>();
-        NodeWords words = new NodeWords(world);
-        ChunkPlane plane =
-                new ChunkPlane(
+    private SimulationOutcome run(SimContext world, Consumer<String> progress) {
+        List<SimRepairProcessor> tasks = new ArrayList<>();
+        SimShardEvents shardEvents = new SimShardEvents(world);
+        SimChunkPartitions plane =
+                new SimChunkPartitions(
                         world,
-                        (chunk, word, toldMs) ->
-                                tasks.get(World.partition(chunk)).hear(chunk, word, toldMs),
-                        words::delete);
-        words.readBy(plane::fold);
+                        (chunk, chunkEvent, emittedMs) ->
+                                tasks.get(SimContext.partition(chunk)).onEvent(chunk, chunkEvent, emittedMs),
+                        shardEvents::delete);
+        shardEvents.setConsumer(plane::fold);
         chunks = plane;
-        RepairAgents agents =
-                new RepairAgents(
+        SimRepairAgents agents =
+                new SimRepairAgents(
                         world,
-                        words,
+                        shardEvents,
                         plane::down,
-                        (chunk, outcome) -> tasks.get(World.partition(chunk)).hear(chunk, outcome));
+                        (chunk, outcome) -> tasks.get(SimContext.partition(chunk)).onEvent(chunk, outcome));
         List<RepairLoad> loads = new ArrayList<>();
         for (int i = 0; i < plan.repairers(); i++) {
             loads.add(rules.load());
         }
-        for (int i = 0; i < World.PARTITIONS; i++) {
+        for (int i = 0; i < SimContext.PARTITIONS; i++) {
             int repairer = i % plan.repairers();
-            tasks.add(new RepairTask(world, repairer, loads.get(repairer), agents::take));
+            tasks.add(new SimRepairProcessor(world, repairer, loads.get(repairer), agents::take));
         }
-        Faults faults = new Faults(world, words, tasks, agents, pulse::expect);
+        FaultInjector faults = new FaultInjector(world, shardEvents, tasks, agents, heartbeats::expectChangeAt);
         long beginMs = agenda.nowMs();
-        List<Fault> drawn = Fault.draw(plan, beginMs);
+        List<InjectedFault> drawn = InjectedFault.draw(plan, beginMs);
         faults.schedule(drawn);
         runUntil(
                 beginMs + plan.durationMs(),
@@ -175,37 +175,37 @@ public final class Simulation {
                     progress.accept(progress(nowMs - beginMs, world));
                 });
         long quietMs =
-                untilQuiet(
+                runUntilSettled(
                         world,
-                        faults::areOver,
+                        faults::isFinished,
                         () ->
-                                faults.areOver()
-                                        && pulse.isSettled()
-                                        && plane.isAtRest()
-                                        && words.isAtRest()
-                                        && agents.isAtRest());
-        new Audit(world).run();
+                                faults.isFinished()
+                                        && heartbeats.isSettled()
+                                        && plane.isIdle()
+                                        && shardEvents.isIdle()
+                                        && agents.isIdle());
+        new FinalStateAudit(world).run();
         measured.onDisks.advance(agenda.nowMs());
-        measured.told.advance(agenda.nowMs());
+        measured.reported.advance(agenda.nowMs());
         return new SimulationOutcome(
                 plan, measured, drawn.size(), history.count(), history.digest(), quietMs);
     }
 
     private void decided(List<NodeEvent> events) {
         for (NodeEvent event : events) {
-            history.note(
+            history.add(
                     Kind.NODE_EVENT,
                     agenda.nowMs(),
                     RowShape.number(event.node()),
                     event.getClass().getSimpleName().hashCode(),
-                    pulse.map().epoch());
+                    heartbeats.map().epoch());
         }
-        ChunkPlane plane = chunks;
+        SimChunkPartitions plane = chunks;
         if (plane == null) {
             return;
         }
-        nodeWatch.decided(events, pulse);
-        List<NodeId> now = rules.down(pulse.map());
+        membershipChecker.decided(events, heartbeats);
+        List<NodeId> now = rules.down(heartbeats.map());
         if (!now.equals(down)) {
             down = now;
             log.write(Topic.NODES_DOWN, 0, () -> plane.nodesDown(now));
@@ -237,43 +237,43 @@ public final class Simulation {
 
     private void runUntil(long untilMs, LongConsumer eachDay) {
         long nextMs = agenda.nowMs() + DAY_MS;
-        while (agenda.next(untilMs)) {
+        while (agenda.runNext(untilMs)) {
             if (agenda.nowMs() >= nextMs) {
                 nextMs = agenda.nowMs() + DAY_MS;
                 eachDay.accept(agenda.nowMs());
             }
         }
-        agenda.at(untilMs, () -> {});
-        while (agenda.next(untilMs)) {}
+        agenda.scheduleAt(untilMs, () -> {});
+        while (agenda.runNext(untilMs)) {}
     }
 
     /**
  * Runs until all recoverable chunks are fully redundant, and returns how long that took.
  */
-    private long untilQuiet(World world, BooleanSupplier isOver, BooleanSupplier rests) {
+    private long runUntilSettled(SimContext world, BooleanSupplier isOver, BooleanSupplier isIdle) {
         long beginMs = agenda.nowMs();
         int least = Integer.MAX_VALUE;
         long progressMs = beginMs;
         while (true) {
-            int left = world.rows().repairCount() - world.disks().lostCount();
-            if (left == 0 && rests.getAsBoolean()) {
+            int remaining = world.rows().repairCount() - world.disks().lostCount();
+            if (remaining == 0 && isIdle.getAsBoolean()) {
                 long tookMs = agenda.nowMs() - beginMs;
                 runUntil(agenda.nowMs() + 60_000, _ -> {});
                 return tookMs;
             }
-            if (left < least || !isOver.getAsBoolean()) {
-                least = Math.min(least, left);
+            if (remaining < least || !isOver.getAsBoolean()) {
+                least = Math.min(least, remaining);
                 progressMs = agenda.nowMs();
             }
             if (agenda.nowMs() - progressMs > STUCK_MS) {
-                throw new Violation(
-                        Check.HEALED, agenda.nowMs(), "repair has stalled with " + left + " degraded chunks");
+                throw new SimInvariantViolation(
+                        SimInvariant.HEALED, agenda.nowMs(), "repair has stalled with " + remaining + " degraded chunks");
             }
-            runUntil(agenda.nowMs() + LOOK_MS, _ -> {});
+            runUntil(agenda.nowMs() + POLL_MS, _ -> {});
         }
     }
 
-    private String progress(long passedMs, World world) {
+    private String progress(long passedMs, SimContext world) {
         return "day %d: %d degraded chunks, lowest redundancy %d shards".formatted(passedMs / DAY_MS, world.rows().repairCount(), measured.onDisks.lowest());
     }
 }

@@ -9,7 +9,7 @@ package io.cyxcloud.infra.simulate;
  */
 public record SimulationOutcome(
         SimulationPlan plan,
-        Measured measured,
+        SimMeasurements measured,
         int faults,
         long events,
         String digest,

@@ -57,9 +57,9 @@ public record SimulationPlan(
                 "no more than " + SHARDS_MAX + " shards");
     }
 
-    private static void check(boolean holds, String what) {
-        if (!holds) {
-            throw new IllegalArgumentException("expected positive numbers; " + what);
+    private static void check(boolean condition, String detail) {
+        if (!condition) {
+            throw new IllegalArgumentException("expected positive numbers; " + detail);
         }
     }
 

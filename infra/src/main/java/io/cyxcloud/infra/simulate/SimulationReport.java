@@ -27,14 +27,14 @@ public final class SimulationReport {
 
     public String text() {
         Formatter out = new Formatter(Locale.ROOT);
-        Measured m = outcome.measured();
+        SimMeasurements m = outcome.measured();
         line(out, "faults")
                 .format(
                         "%,d, including %,d nodes and %,d disks lost permanently",
                         outcome.faults(), m.nodeLosses, m.diskLosses);
         line(out, "time to detection")
                 .format("%s; %,d nodes", times(m.detection), m.detection.count());
-        Durations all = m.allRestored();
+        DurationHistogram all = m.allRestored();
         line(out, "time to repair").format("%s; %,d shards", times(all), all.count());
         for (int lost = 1; lost < m.restored.length; lost++) {
             if (m.restored[lost].count() > 0) {
@@ -59,7 +59,7 @@ public final class SimulationReport {
         line(out, "lowest redundancy")
                 .format(
                         "%d shards on disks, %d according to the log",
-                        m.onDisks.lowest(), m.told.lowest());
+                        m.onDisks.lowest(), m.reported.lowest());
         line(out, "chunks lost").format("%,d", m.lostChunks);
         line(out, "fully repaired").format("%s after the last fault", time(outcome.quietMs()));
         durability.ifPresentOrElse(
@@ -101,7 +101,7 @@ public final class SimulationReport {
 
     public String json() {
         ObjectNode json = JSON.createObjectNode();
-        Measured m = outcome.measured();
+        SimMeasurements m = outcome.measured();
         SimulationPlan plan = outcome.plan();
         ObjectNode inputs = json.putObject("plan");
         inputs.put("seed", plan.seed())
@@ -135,7 +135,7 @@ public final class SimulationReport {
         json.put("readBytes", m.readBytes);
         json.put("writtenBytes", m.writtenBytes);
         json.put("lowestOnDisks", m.onDisks.lowest());
-        json.put("lowestReported", m.told.lowest());
+        json.put("lowestReported", m.reported.lowest());
         json.put("chunksLost", m.lostChunks);
         json.put("quietMs", outcome.quietMs());
         durability.ifPresent(estimate -> {
@@ -156,14 +156,14 @@ public final class SimulationReport {
         return json.toPrettyString();
     }
 
-    private static void durations(ObjectNode node, Durations durations) {
+    private static void durations(ObjectNode node, DurationHistogram durations) {
         node.put("count", durations.count())
                 .put("mean", durations.meanMs())
                 .put("median", durations.quantileMs(0.5))
                 .put("p99", durations.quantileMs(0.99));
     }
 
-    private static String times(Durations durations) {
+    private static String times(DurationHistogram durations) {
         return "median "
                 + time(durations.quantileMs(0.5))
                 + ", p99 "

@@ -8,9 +8,9 @@ import io.cyxcloud.events.query.Alert;
 import io.cyxcloud.events.query.ChunkCount;
 import io.cyxcloud.infra.status.core.ClusterStatus;
 import io.cyxcloud.infra.status.core.NodeStatus;
-import io.cyxcloud.infra.status.core.Redundancy;
-import io.cyxcloud.infra.status.core.RepairUnderWay;
-import io.cyxcloud.infra.status.core.Verdict;
+import io.cyxcloud.infra.status.core.RedundancySummary;
+import io.cyxcloud.infra.status.core.RepairInFlight;
+import io.cyxcloud.infra.status.core.HealthVerdict;
 import java.util.List;
 import java.util.Locale;
 
@@ -35,7 +35,7 @@ public final class StatusJson {
         json.putObject("capacity")
                 .put("usedBytes", status.usedBytes())
                 .put("totalBytes", status.capacityBytes());
-        Redundancy redundancy = status.redundancy();
+        RedundancySummary redundancy = status.redundancy();
         if (redundancy == null) {
             json.putNull("redundancy");
         } else {
@@ -75,7 +75,7 @@ public final class StatusJson {
     /**
  * Renders only the verdict, for a cluster whose details are unavailable.
  */
-    public static ObjectNode of(Verdict verdict) {
+    public static ObjectNode of(HealthVerdict verdict) {
         ObjectNode json = JSON.objectNode();
         json.put("state", verdict.state().name().toLowerCase(Locale.ROOT));
         ArrayNode reasons = json.putArray("reasons");
@@ -92,10 +92,10 @@ public final class StatusJson {
                 .put("health", node.info().health().name().toLowerCase(Locale.ROOT))
                 .put("capacityBytes", node.capacityBytes())
                 .put("usedBytes", node.usedBytes())
-                .put("lastHeartbeatMs", node.heardMs())
-                .put("problem", node.complaint());
-        if (node.info().order() != null) {
-            json.put("order", node.info().order().kind().name().toLowerCase(Locale.ROOT));
+                .put("lastHeartbeatMs", node.lastHeartbeatMs())
+                .put("problem", node.problem());
+        if (node.info().adminState() != null) {
+            json.put("order", node.info().adminState().kind().name().toLowerCase(Locale.ROOT));
         }
         Heartbeat heartbeat = node.heartbeat();
         if (heartbeat != null) {
@@ -110,18 +110,18 @@ public final class StatusJson {
         return json;
     }
 
-    private static ObjectNode redundancy(Redundancy redundancy) {
+    private static ObjectNode redundancy(RedundancySummary redundancy) {
         ObjectNode json = JSON.objectNode();
         json.put("chunks", redundancy.chunkCount())
                 .put("bytes", redundancy.dataBytes())
-                .put("fullyRedundant", redundancy.wholeCount())
+                .put("fullyRedundant", redundancy.fullyRedundantCount())
                 .put("settling", redundancy.settlingCount())
                 .put("degraded", redundancy.degradedCount())
                 .put("critical", redundancy.criticalCount())
                 .put("lost", redundancy.lostCount())
                 .put("ageMs", redundancy.ageMs());
         ArrayNode classes = json.putArray("classes");
-        for (Redundancy.OfClass one : redundancy.classes()) {
+        for (RedundancySummary.ClassLevels one : redundancy.classes()) {
             ArrayNode levels =
                     classes.addObject()
                             .put("name", one.storageClass())
@@ -129,7 +129,7 @@ public final class StatusJson {
                             .putArray("levels");
             for (ChunkCount level : one.levels()) {
                 levels.addObject()
-                        .put("available", level.leftCount())
+                        .put("available", level.availableCount())
                         .put("survives", level.lossesSurvived())
                         .put("settling", level.settling())
                         .put("chunks", level.chunkCount())
@@ -145,7 +145,7 @@ public final class StatusJson {
                 .put("rebuiltInMinute", status.rebuiltInMinute())
                 .put("failedInMinute", status.failedInMinute());
         ArrayNode commands = json.putArray("commands");
-        for (RepairUnderWay repair : status.repairs().stream().limit(REPAIRS_SHOWN_MAX).toList()) {
+        for (RepairInFlight repair : status.repairs().stream().limit(REPAIRS_SHOWN_MAX).toList()) {
             ArrayNode targets =
                     commands.addObject()
                             .put("stream", repair.chunk().stream().value().toString())

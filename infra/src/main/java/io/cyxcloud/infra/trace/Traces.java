@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * Exports traces of sampled requests to an OTLP collector. It wraps the metrics listeners, or returns them unchanged if no collector is configured. Spans are exported from a bounded queue and never block a request. Thread-safe.
  */
 public final class Traces implements AutoCloseable {
-    private static final Duration SEND_EVERY = Duration.ofSeconds(1);
-    private static final Duration SEND_MAX = Duration.ofSeconds(5);
+    private static final Duration EXPORT_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration EXPORT_TIMEOUT = Duration.ofSeconds(5);
     private static final double MILLION = 1e6;
     private static final int SERVER_ERROR = 500;
 
@@ -52,7 +52,7 @@ public final class Traces implements AutoCloseable {
             OtlpHttpSpanExporter exporter =
                     OtlpHttpSpanExporter.builder()
                             .setEndpoint(config.endpoint())
-                            .setTimeout(SEND_MAX)
+                            .setTimeout(EXPORT_TIMEOUT)
                             .build();
             return new Traces(
                     SdkTracerProvider.builder()
@@ -67,7 +67,7 @@ public final class Traces implements AutoCloseable {
                                                     config.perMillion() / MILLION)))
                             .addSpanProcessor(
                                     BatchSpanProcessor.builder(exporter)
-                                            .setScheduleDelay(SEND_EVERY)
+                                            .setScheduleDelay(EXPORT_INTERVAL)
                                             .build())
                             .build());
         } catch (IllegalArgumentException e) {
@@ -76,8 +76,8 @@ public final class Traces implements AutoCloseable {
         }
     }
 
-    private static Spans spans(SdkTracerProvider provider, String role) {
-        return new Spans(provider.get(role));
+    private static SpanRecorder spans(SdkTracerProvider provider, String role) {
+        return new SpanRecorder(provider.get(role));
     }
 
     /**
@@ -94,10 +94,10 @@ public final class Traces implements AutoCloseable {
         if (provider == null) {
             return next;
         }
-        Spans spans = spans(provider, "node");
+        SpanRecorder spans = spans(provider, "node");
         return (operation, failure, shardBytes, durationNs) -> {
-            next.ended(operation, failure, shardBytes, durationNs);
-            spans.done(
+            next.onCompleted(operation, failure, shardBytes, durationNs);
+            spans.recordChild(
                     "shard " + operation.name().toLowerCase(Locale.ROOT),
                     durationNs,
                     Attributes.of(NODE, node.value(), BYTES, shardBytes),
@@ -112,11 +112,11 @@ public final class Traces implements AutoCloseable {
         if (provider == null) {
             return next;
         }
-        Spans spans = spans(provider, "metadata");
-        return (question, outcome, durationNs) -> {
-            next.answered(question, outcome, durationNs);
-            spans.done(
-                    question.getSimpleName(),
+        SpanRecorder spans = spans(provider, "metadata");
+        return (query, outcome, durationNs) -> {
+            next.onQueryCompleted(query, outcome, durationNs);
+            spans.recordChild(
+                    query.getSimpleName(),
                     durationNs,
                     Attributes.empty(),
                     outcome == QueryListener.Outcome.ANSWERED ? null : outcome.name());
@@ -137,16 +137,16 @@ public final class Traces implements AutoCloseable {
         }
     }
 
-    private record TracedRequests(Spans spans, RequestListener next) implements RequestListener {
+    private record TracedRequests(SpanRecorder spans, RequestListener next) implements RequestListener {
         @Override
-        public void began(String requestId) {
-            next.began(requestId);
+        public void onStarted(String requestId) {
+            next.onStarted(requestId);
             var _ = spans.begin("request", Instant.now());
         }
 
         @Override
-        public void ended(AccessRecord request) {
-            next.ended(request);
+        public void onCompleted(AccessRecord request) {
+            next.onCompleted(request);
             Span span = spans.end();
             if (span == null) {
                 return;
@@ -164,10 +164,10 @@ public final class Traces implements AutoCloseable {
         }
     }
 
-    private record TracedRepairs(Spans spans, RepairListener next) implements RepairListener {
+    private record TracedRepairs(SpanRecorder spans, RepairListener next) implements RepairListener {
         @Override
-        public void began(RepairScheduled command) {
-            next.began(command);
+        public void onStarted(RepairScheduled command) {
+            next.onStarted(command);
             Span span = spans.begin("repair", Instant.ofEpochMilli(command.atMs()));
             if (span != null) {
                 span.setAttribute("cyx.chunk", command.shard().chunk().toString())
@@ -177,13 +177,13 @@ public final class Traces implements AutoCloseable {
         }
 
         @Override
-        public void shard(Task task, Result result, long sizeBytes) {
-            next.shard(task, result, sizeBytes);
+        public void onShardResult(Task task, Result result, long sizeBytes) {
+            next.onShardResult(task, result, sizeBytes);
         }
 
         @Override
-        public void ended(long durationNs) {
-            next.ended(durationNs);
+        public void onFinished(long durationNs) {
+            next.onFinished(durationNs);
             Span span = spans.end();
             if (span != null) {
                 span.end();

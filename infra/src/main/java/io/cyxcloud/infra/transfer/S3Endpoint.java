@@ -1,8 +1,8 @@
 package io.cyxcloud.infra.transfer;
 
 import io.cyxcloud.infra.OperatorException;
-import io.cyxcloud.infra.transfer.Place.Remote;
-import io.cyxcloud.infra.transfer.core.Item;
+import io.cyxcloud.infra.transfer.TransferLocation.Remote;
+import io.cyxcloud.infra.transfer.core.TransferItem;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -38,7 +38,7 @@ public final class S3Endpoint implements AutoCloseable {
     /**
  * The most keys that S3 deletes in one request.
  */
-    public static final int DELETED_AT_ONCE = 1_000;
+    public static final int DELETE_BATCH_MAX = 1_000;
 
     private static final int BUCKETS_PER_PAGE = 10_000;
     private static final int CONNECTIONS_MAX = 128;
@@ -59,7 +59,7 @@ public final class S3Endpoint implements AutoCloseable {
     /**
  * The timeout of a request that transfers no object data, including the SDK's retries.
  */
-    private static final Duration ANSWER_WAIT_MAX = Duration.ofMinutes(1);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(1);
 
     /**
  * A dedicated event loop group, because the SDK's default adds two seconds to every command's shutdown.
@@ -69,8 +69,8 @@ public final class S3Endpoint implements AutoCloseable {
             new NioEventLoopGroup(2, new DefaultThreadFactory("s3-client", true));
 
     private final S3AsyncClient client;
-    private final Duration answerWaitMax;
-    private final Runnable closed;
+    private final Duration requestTimeout;
+    private final Runnable onClose;
 
     public S3Endpoint(URI endpoint, String region, AwsCredentialsProvider credentials) {
         this(endpoint, region, credentials, () -> {});
@@ -78,21 +78,21 @@ public final class S3Endpoint implements AutoCloseable {
 
     /**
  * Creates a client for an endpoint that is served only for it.
- * @param closed runs after the client has closed
+ * @param onClose runs after the client has closed
  */
     public S3Endpoint(
-            URI endpoint, String region, AwsCredentialsProvider credentials, Runnable closed) {
-        this(endpoint, region, credentials, ANSWER_WAIT_MAX, closed);
+            URI endpoint, String region, AwsCredentialsProvider credentials, Runnable onClose) {
+        this(endpoint, region, credentials, REQUEST_TIMEOUT, onClose);
     }
 
     S3Endpoint(
             URI endpoint,
             String region,
             AwsCredentialsProvider credentials,
-            Duration answerWaitMax,
-            Runnable closed) {
-        this.answerWaitMax = answerWaitMax;
-        this.closed = closed;
+            Duration requestTimeout,
+            Runnable onClose) {
+        this.requestTimeout = requestTimeout;
+        this.onClose = onClose;
         this.client =
                 S3AsyncClient.builder()
                         .httpClientBuilder(
@@ -121,7 +121,7 @@ public final class S3Endpoint implements AutoCloseable {
         do {
             String token = next;
             ListBucketsResponse page =
-                    answerSoon(
+                    awaitWithTimeout(
                             client.listBuckets(list ->
                                     list.maxBuckets(BUCKETS_PER_PAGE).continuationToken(token)));
             page.buckets().forEach(sink);
@@ -134,17 +134,17 @@ public final class S3Endpoint implements AutoCloseable {
  * @throws OperatorException if the name is taken or invalid
  */
     public void createBucket(String name) {
-        var _ = answerSoon(client.createBucket(ask -> ask.bucket(name)));
+        var _ = awaitWithTimeout(client.createBucket(request -> request.bucket(name)));
     }
 
     /**
  * Enables versioning on a bucket.
  */
-    public void keepVersions(String bucket) {
+    public void enableVersioning(String bucket) {
         var _ =
-                answerSoon(
-                        client.putBucketVersioning(ask ->
-                                ask.bucket(bucket)
+                awaitWithTimeout(
+                        client.putBucketVersioning(request ->
+                                request.bucket(bucket)
                                         .versioningConfiguration(
                                                 v -> v.status(BucketVersioningStatus.ENABLED))));
     }
@@ -153,25 +153,25 @@ public final class S3Endpoint implements AutoCloseable {
  * Lists all objects with a prefix, in key order.
  * @param sink receives each object with its full key
  */
-    public void list(Remote prefix, Consumer<Item> sink) {
+    public void list(Remote prefix, Consumer<TransferItem> sink) {
         pages(prefix, null, page -> page.contents().forEach(object -> sink.accept(item(object))));
     }
 
     /**
  * Lists one level below a prefix. Deeper keys are reported as common prefixes.
  */
-    public void listFolder(Remote prefix, Consumer<String> folders, Consumer<Item> sink) {
+    public void listDirectory(Remote prefix, Consumer<String> directories, Consumer<TransferItem> sink) {
         pages(
                 prefix,
                 "/",
                 page -> {
-                    page.commonPrefixes().forEach(folder -> folders.accept(folder.prefix()));
+                    page.commonPrefixes().forEach(directory -> directories.accept(directory.prefix()));
                     page.contents().forEach(object -> sink.accept(item(object)));
                 });
     }
 
-    private static Item item(S3Object object) {
-        return new Item(object.key(), object.size(), object.lastModified().toEpochMilli());
+    private static TransferItem item(S3Object object) {
+        return new TransferItem(object.key(), object.size(), object.lastModified().toEpochMilli());
     }
 
     private void pages(
@@ -180,7 +180,7 @@ public final class S3Endpoint implements AutoCloseable {
         do {
             String token = next;
             ListObjectsV2Response page =
-                    answerSoon(
+                    awaitWithTimeout(
                             client.listObjectsV2(list ->
                                     list.bucket(prefix.bucket())
                                             .prefix(prefix.key())
@@ -195,22 +195,22 @@ public final class S3Endpoint implements AutoCloseable {
  * Returns an object's size and modification time.
  * @throws OperatorException if the object does not exist
  */
-    public Item find(Remote object) {
+    public TransferItem find(Remote object) {
         HeadObjectResponse head =
-                answerSoon(client.headObject(ask -> ask.bucket(object.bucket()).key(object.key())));
-        return new Item(object.key(), head.contentLength(), head.lastModified().toEpochMilli());
+                awaitWithTimeout(client.headObject(request -> request.bucket(object.bucket()).key(object.key())));
+        return new TransferItem(object.key(), head.contentLength(), head.lastModified().toEpochMilli());
     }
 
     /**
- * Deletes up to {@link #DELETED_AT_ONCE} objects. Missing objects count as deleted.
+ * Deletes up to {@link #DELETE_BATCH_MAX} objects. Missing objects count as deleted.
  */
     public void delete(String bucket, List<String> keys) {
         List<ObjectIdentifier> all =
                 keys.stream().map(key -> ObjectIdentifier.builder().key(key).build()).toList();
         var errors =
-                answerSoon(
+                awaitWithTimeout(
                                 client.deleteObjects(
-                                        ask -> ask.bucket(bucket).delete(d -> d.objects(all))))
+                                        request -> request.bucket(bucket).delete(d -> d.objects(all))))
                         .errors();
         if (!errors.isEmpty()) {
             throw new OperatorException(
@@ -221,17 +221,17 @@ public final class S3Endpoint implements AutoCloseable {
     /**
  * Waits with a timeout, because the SDK retries an unresponsive endpoint for minutes.
  */
-    private <T> T answerSoon(CompletableFuture<T> answer) {
-        return answer(answer.orTimeout(answerWaitMax.toMillis(), TimeUnit.MILLISECONDS));
+    private <T> T awaitWithTimeout(CompletableFuture<T> future) {
+        return await(future.orTimeout(requestTimeout.toMillis(), TimeUnit.MILLISECONDS));
     }
 
     /**
  * Waits for a response.
  * @throws OperatorException if the request failed
  */
-    static <T> T answer(CompletableFuture<T> answer) {
+    static <T> T await(CompletableFuture<T> future) {
         try {
-            return answer.join();
+            return future.join();
         } catch (CompletionException e) {
             throw new OperatorException(text(e.getCause() == null ? e : e.getCause()), e);
         }
@@ -240,16 +240,16 @@ public final class S3Endpoint implements AutoCloseable {
     private static String text(Throwable failure) {
         return switch (failure) {
             case NoSuchKeyException _ -> "there is no such object";
-            case S3Exception refused -> text(refused);
+            case S3Exception error -> text(error);
             case TimeoutException _ -> "the endpoint did not respond; check that it is still running";
             default -> String.valueOf(failure.getMessage());
         };
     }
 
-    private static String text(S3Exception refused) {
-        AwsErrorDetails details = refused.awsErrorDetails();
+    private static String text(S3Exception error) {
+        AwsErrorDetails details = error.awsErrorDetails();
         return details == null || details.errorCode() == null // A response to HEAD has no error body.
-                ? "the endpoint returned HTTP " + refused.statusCode()
+                ? "the endpoint returned HTTP " + error.statusCode()
                 : details.errorCode() + ": " + details.errorMessage();
     }
 
@@ -258,6 +258,6 @@ public final class S3Endpoint implements AutoCloseable {
         client.close();
         threads.shutdownGracefully(QUIET_MS, CLOSE_MS_MAX, TimeUnit.MILLISECONDS)
                 .awaitUninterruptibly(CLOSE_MS_MAX);
-        closed.run();
+        onClose.run();
     }
 }

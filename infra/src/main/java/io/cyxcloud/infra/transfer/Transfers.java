@@ -2,9 +2,9 @@ package io.cyxcloud.infra.transfer;
 
 import io.cyxcloud.events.file.DurableFiles;
 import io.cyxcloud.infra.OperatorException;
-import io.cyxcloud.infra.transfer.Place.Local;
-import io.cyxcloud.infra.transfer.Place.Remote;
-import io.cyxcloud.infra.transfer.core.Item;
+import io.cyxcloud.infra.transfer.TransferLocation.Local;
+import io.cyxcloud.infra.transfer.TransferLocation.Remote;
+import io.cyxcloud.infra.transfer.core.TransferItem;
 import io.cyxcloud.infra.transfer.core.MirrorPlan;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,7 +29,7 @@ import software.amazon.awssdk.transfer.s3.progress.TransferListener;
  * Copies files and objects in parallel, using multipart transfers for large ones. A download appears under its final name only when it is complete. Failures are reported and do not stop the other copies. Blocking.
  */
 public final class Transfers implements AutoCloseable {
-    private static final int AT_ONCE = 16;
+    private static final int PARALLELISM = 16;
 
     private final S3Endpoint endpoint;
     private final S3TransferManager manager;
@@ -38,7 +38,7 @@ public final class Transfers implements AutoCloseable {
  * An object's metadata.
  * @param headers HTTP headers, by lower-case name
  */
-    public record Traits(
+    public record ObjectAttributes(
             String storageClass,
             Map<String, String> headers,
             Map<String, String> userMetadata,
@@ -52,29 +52,29 @@ public final class Transfers implements AutoCloseable {
     /**
  * Plans the changes that make {@code target} a mirror of {@code source}.
  */
-    public MirrorPlan compare(Place source, Place target) throws IOException {
-        return MirrorPlan.of(list(source), Listing.of(target, endpoint));
+    public MirrorPlan compare(TransferLocation source, TransferLocation target) throws IOException {
+        return MirrorPlan.of(list(source), TransferListing.of(target, endpoint));
     }
 
     /**
  * Plans a copy of everything in {@code source}.
  */
-    public MirrorPlan all(Place source) throws IOException {
+    public MirrorPlan planFullCopy(TransferLocation source) throws IOException {
         return MirrorPlan.of(list(source), new TreeMap<>());
     }
 
-    private SortedMap<String, Item> list(Place source) throws IOException {
+    private SortedMap<String, TransferItem> list(TransferLocation source) throws IOException {
         if (source instanceof Local(Path path) && !Files.isDirectory(path)) {
             throw new OperatorException(path + " is not a directory");
         }
-        return Listing.of(source, endpoint);
+        return TransferListing.of(source, endpoint);
     }
 
     /**
  * Returns the size and modification time of one file or object. The item's name is not meaningful.
  */
-    public Item find(Place place) throws IOException {
-        return switch (place) {
+    public TransferItem find(TransferLocation location) throws IOException {
+        return switch (location) {
             case Remote remote -> endpoint.find(remote);
             case Local(Path path) -> {
                 if (!Files.isRegularFile(path)) {
@@ -83,7 +83,7 @@ public final class Transfers implements AutoCloseable {
                                     ? path + " is not a file; use -r to copy a directory"
                                     : path + " does not exist");
                 }
-                yield new Item("", Files.size(path), Files.getLastModifiedTime(path).toMillis());
+                yield new TransferItem("", Files.size(path), Files.getLastModifiedTime(path).toMillis());
             }
         };
     }
@@ -91,15 +91,15 @@ public final class Transfers implements AutoCloseable {
     /**
  * Copies items from below {@code source} to below {@code target}, and reports each failure.
  */
-    public void copy(Place source, Place target, List<Item> items, Progress progress) {
+    public void copy(TransferLocation source, TransferLocation target, List<TransferItem> items, TransferProgress progress) {
         try (ExecutorService workers =
-                Executors.newFixedThreadPool(AT_ONCE, Thread.ofVirtual().factory())) {
-            for (Item item : items) {
+                Executors.newFixedThreadPool(PARALLELISM, Thread.ofVirtual().factory())) {
+            for (TransferItem item : items) {
                 workers.execute(() -> {
                     try {
-                        copy(source.below(item.name()), target.below(item.name()), item, progress);
+                        copy(source.resolve(item.name()), target.resolve(item.name()), item, progress);
                     } catch (IOException | RuntimeException e) {
-                        progress.say(item.name() + ": " + why(e));
+                        progress.printLine(item.name() + ": " + describe(e));
                     }
                 });
             }
@@ -109,7 +109,7 @@ public final class Transfers implements AutoCloseable {
     /**
  * Includes the exception type, because a file system exception's message is only the path.
  */
-    private static String why(Exception failure) {
+    private static String describe(Exception failure) {
         return failure instanceof OperatorException
                 ? String.valueOf(failure.getMessage())
                 : failure.toString();
@@ -118,24 +118,24 @@ public final class Transfers implements AutoCloseable {
     /**
  * Copies one file or object.
  */
-    public void copy(Place source, Place target, Item item, Progress progress) throws IOException {
-        Moved moved = new Moved(progress);
+    public void copy(TransferLocation source, TransferLocation target, TransferItem item, TransferProgress progress) throws IOException {
+        ByteProgressListener listener = new ByteProgressListener(progress);
         switch (source) {
             case Local(Path path) -> {
                 if (!(target instanceof Remote remote)) {
                     throw new OperatorException("the source or the target must be s3://BUCKET/KEY");
                 }
-                upload(path, remote, moved);
+                upload(path, remote, listener);
             }
             case Remote remote -> {
                 switch (target) {
-                    case Local(Path path) -> download(remote, path, item, moved);
+                    case Local(Path path) -> download(remote, path, item, listener);
                     case Remote to -> copy(remote, to);
                 }
             }
         }
-        moved.upTo(item.sizeBytes());
-        progress.ended();
+        listener.setTransferred(item.sizeBytes());
+        progress.fileCompleted();
     }
 
     private void upload(Path file, Remote target, TransferListener listener) {
@@ -148,21 +148,21 @@ public final class Transfers implements AutoCloseable {
     /**
  * Uploads a file with the given metadata.
  */
-    public void upload(Path file, Remote target, Traits traits) {
-        Map<String, String> headers = traits.headers();
+    public void upload(Path file, Remote target, ObjectAttributes attributes) {
+        Map<String, String> headers = attributes.headers();
         PutObjectRequest request =
                 PutObjectRequest.builder()
                         .bucket(target.bucket())
                         .key(target.key())
-                        .storageClass(traits.storageClass())
+                        .storageClass(attributes.storageClass())
                         .contentType(headers.get("content-type"))
                         .contentEncoding(headers.get("content-encoding"))
                         .contentLanguage(headers.get("content-language"))
                         .contentDisposition(headers.get("content-disposition"))
                         .cacheControl(headers.get("cache-control"))
                         .websiteRedirectLocation(headers.get("x-amz-website-redirect-location"))
-                        .metadata(traits.userMetadata())
-                        .tagging(tagging(traits.tags()))
+                        .metadata(attributes.userMetadata())
+                        .tagging(tagging(attributes.tags()))
                         .build();
         upload(file, request, List.of());
     }
@@ -184,7 +184,7 @@ public final class Transfers implements AutoCloseable {
 
     private void upload(Path file, PutObjectRequest request, List<TransferListener> listeners) {
         var _ =
-                S3Endpoint.answer(
+                S3Endpoint.await(
                         manager.uploadFile(up ->
                                         up.source(file)
                                                 .transferListeners(listeners)
@@ -192,14 +192,14 @@ public final class Transfers implements AutoCloseable {
                                 .completionFuture());
     }
 
-    private void download(Remote source, Path file, Item item, TransferListener listener)
+    private void download(Remote source, Path file, TransferItem item, TransferListener listener)
             throws IOException {
         Path absolute = file.toAbsolutePath();
         DurableFiles.createParents(absolute);
         Path part = absolute.resolveSibling("." + UUID.randomUUID() + ".part");
         try {
             var _ =
-                    S3Endpoint.answer(
+                    S3Endpoint.await(
                             manager.downloadFile(down ->
                                             down.destination(part)
                                                     .addTransferListener(listener)
@@ -219,10 +219,10 @@ public final class Transfers implements AutoCloseable {
  */
     private void copy(Remote source, Remote target) {
         var _ =
-                S3Endpoint.answer(
+                S3Endpoint.await(
                         manager.copy(copy ->
-                                        copy.copyObjectRequest(ask ->
-                                                ask.sourceBucket(source.bucket())
+                                        copy.copyObjectRequest(request ->
+                                                request.sourceBucket(source.bucket())
                                                         .sourceKey(source.key())
                                                         .destinationBucket(target.bucket())
                                                         .destinationKey(target.key())))
@@ -232,24 +232,24 @@ public final class Transfers implements AutoCloseable {
     /**
  * Deletes the given items below a location.
  */
-    public void delete(Place place, List<Item> items) throws IOException {
-        switch (place) {
+    public void delete(TransferLocation location, List<TransferItem> items) throws IOException {
+        switch (location) {
             case Local _ -> {
-                for (Item item : items) {
-                    if (place.below(item.name()) instanceof Local(Path file)) {
+                for (TransferItem item : items) {
+                    if (location.resolve(item.name()) instanceof Local(Path file)) {
                         Files.deleteIfExists(file);
                     }
                 }
             }
             case Remote remote -> {
-                String prefix = remote.asFolder().key();
-                for (int i = 0; i < items.size(); i += S3Endpoint.DELETED_AT_ONCE) {
+                String prefix = remote.asDirectory().key();
+                for (int i = 0; i < items.size(); i += S3Endpoint.DELETE_BATCH_MAX) {
                     endpoint.delete(
                             remote.bucket(),
                             items
                                     .subList(
                                             i,
-                                            Math.min(items.size(), i + S3Endpoint.DELETED_AT_ONCE))
+                                            Math.min(items.size(), i + S3Endpoint.DELETE_BATCH_MAX))
                                     .stream()
                                     .map(item -> prefix + item.name())
                                     .toList());
@@ -261,21 +261,21 @@ public final class Transfers implements AutoCloseable {
     /**
  * Reports the progress of one copy, which may restart from zero.
  */
-    private static final class Moved implements TransferListener {
-        private final Progress progress;
+    private static final class ByteProgressListener implements TransferListener {
+        private final TransferProgress progress;
         private final AtomicLong bytes = new AtomicLong();
 
-        Moved(Progress progress) {
+        ByteProgressListener(TransferProgress progress) {
             this.progress = progress;
         }
 
-        void upTo(long now) {
-            progress.moved(now - bytes.getAndSet(now));
+        void setTransferred(long now) {
+            progress.addBytes(now - bytes.getAndSet(now));
         }
 
         @Override
         public void bytesTransferred(Context.BytesTransferred context) {
-            upTo(context.progressSnapshot().transferredBytes());
+            setTransferred(context.progressSnapshot().transferredBytes());
         }
     }
 

@@ -1,8 +1,8 @@
 package io.cyxcloud.infra.usage;
 
-import io.cyxcloud.infra.process.FolderTree;
-import io.cyxcloud.infra.usage.core.Sizes;
-import io.cyxcloud.placement.streams.DiskRows;
+import io.cyxcloud.infra.process.DirectoryTree;
+import io.cyxcloud.infra.usage.core.SizeStore;
+import io.cyxcloud.placement.streams.StandaloneRocksStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -12,13 +12,13 @@ import org.apache.kafka.common.utils.Bytes;
 /**
  * Stores sizes on disk, because there may be billions. The temporary directory is deleted on close. Not thread-safe.
  */
-final class DiskSizes implements Sizes, AutoCloseable {
-    private final Path folder;
-    private final DiskRows rows;
+final class DiskSizes implements SizeStore, AutoCloseable {
+    private final Path directory;
+    private final StandaloneRocksStore rows;
 
     DiskSizes() throws IOException {
-        this.folder = Files.createTempDirectory("cyxcloud-usage");
-        this.rows = new DiskRows(folder.resolve("sizes"));
+        this.directory = Files.createTempDirectory("cyxcloud-usage");
+        this.rows = new StandaloneRocksStore(directory.resolve("sizes"));
     }
 
     @Override
@@ -39,6 +39,6 @@ final class DiskSizes implements Sizes, AutoCloseable {
     @Override
     public void close() throws IOException {
         rows.close();
-        FolderTree.delete(folder);
+        DirectoryTree.delete(directory);
     }
 }

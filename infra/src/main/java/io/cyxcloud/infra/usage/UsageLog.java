@@ -6,10 +6,10 @@ import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.node.NodeEvent;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.usage.Day;
-import io.cyxcloud.infra.usage.core.Buckets;
-import io.cyxcloud.infra.usage.core.Days;
-import io.cyxcloud.infra.usage.core.NodeTimes;
-import io.cyxcloud.infra.usage.core.Statement;
+import io.cyxcloud.infra.usage.core.BucketOwnership;
+import io.cyxcloud.infra.usage.core.DayRange;
+import io.cyxcloud.infra.usage.core.NodeAvailability;
+import io.cyxcloud.infra.usage.core.UsageStatement;
 import io.cyxcloud.infra.usage.core.UsageFold;
 import java.io.IOException;
 import java.util.List;
@@ -26,7 +26,7 @@ public final class UsageLog {
  * Statements and the log range that they cover.
  * @param ends the end offset of each partition, by topic
  */
-    public record Derived(List<Statement> statements, Map<String, List<Long>> ends) {}
+    public record Derived(List<UsageStatement> statements, Map<String, List<Long>> ends) {}
 
     private final KafkaAccess kafka;
 
@@ -52,13 +52,13 @@ public final class UsageLog {
  * Folds the log into statements.
  * @param until the end offsets of an earlier statement to reproduce, or null for the current end offsets
  */
-    public Derived derive(Days days, @Nullable Map<String, List<Long>> until) throws IOException {
+    public Derived derive(DayRange days, @Nullable Map<String, List<Long>> until) throws IOException {
         EventFeed uses = uses(days);
         EventFeed owners = owners();
         try (DiskSizes sizes = new DiskSizes()) {
-            Map<String, List<Long>> ends = until == null ? ends(uses, owners) : until;
-            Buckets buckets = new Buckets();
-            NodeTimes nodes = new NodeTimes();
+            Map<String, List<Long>> ends = until == null ? endOffsets(uses, owners) : until;
+            BucketOwnership buckets = new BucketOwnership();
+            NodeAvailability nodes = new NodeAvailability();
             owners.drain(
                     ends,
                     entry -> {
@@ -80,9 +80,9 @@ public final class UsageLog {
     /**
  * Reads the owner topics' end offsets last, so that they include the creation of every bucket that is used.
  */
-    private static Map<String, List<Long>> ends(EventFeed uses, EventFeed owners) {
-        Map<String, List<Long>> ends = new TreeMap<>(uses.ends());
-        ends.putAll(owners.ends());
+    private static Map<String, List<Long>> endOffsets(EventFeed uses, EventFeed owners) {
+        Map<String, List<Long>> ends = new TreeMap<>(uses.endOffsets());
+        ends.putAll(owners.endOffsets());
         return ends;
     }
 
@@ -93,7 +93,7 @@ public final class UsageLog {
     /**
  * Opens the usage topics. Requests count only on their own day, so earlier ones are not read.
  */
-    private EventFeed uses(Days days) {
+    private EventFeed uses(DayRange days) {
         long beginMs = days.first().beginMs();
         return new EventFeed(
                 kafka,

@@ -20,7 +20,7 @@ import java.util.Optional;
  * The data path's chunk directory. It places new chunks using this process's cluster map and locates existing ones through the metadata service. It closes neither. Thread-safe.
  */
 public final class PlacedChunkDirectory implements ChunkDirectory {
-    private static final int CHUNKS_ASKED_MAX = 1_000;
+    private static final int CHUNKS_PER_QUERY_MAX = 1_000;
 
     private final ClusterView cluster;
     private final Metadata metadata;
@@ -55,9 +55,9 @@ public final class PlacedChunkDirectory implements ChunkDirectory {
     @Override
     public List<ChunkLocation> locate(StreamId stream, int firstChunk, int chunkCount) {
         List<ChunkLocation> found = new ArrayList<>(chunkCount);
-        for (int asked = 0; asked < chunkCount; asked += CHUNKS_ASKED_MAX) {
-            int count = Math.min(CHUNKS_ASKED_MAX, chunkCount - asked);
-            found.addAll(metadata.chunks(stream, firstChunk + asked, count));
+        for (int requested = 0; requested < chunkCount; requested += CHUNKS_PER_QUERY_MAX) {
+            int count = Math.min(CHUNKS_PER_QUERY_MAX, chunkCount - requested);
+            found.addAll(metadata.chunks(stream, firstChunk + requested, count));
         }
         return List.copyOf(found);
     }

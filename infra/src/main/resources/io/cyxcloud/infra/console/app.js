@@ -1,5 +1,5 @@
 // Handles sign-in and routes to the page named in the URL.
-import {ask, el, every, problem, Refused} from './page.js';
+import {request, el, every, problem, ApiError} from './page.js';
 import {slider} from './moment.js';
 import {overview} from './overview.js';
 import {events} from './events.js';
@@ -11,7 +11,7 @@ const bar = document.getElementById('bar');
 const state = document.getElementById('state');
 const momentBar = document.getElementById('moment');
 const root = document.documentElement;
-let leave = null;
+let stopPage = null;
 let stopState = null;
 let onlyHealth = false;
 
@@ -23,17 +23,17 @@ function showState(status) {
 }
 
 function route() {
-  if (leave) leave();
-  leave = null;
+  if (stopPage) stopPage();
+  stopPage = null;
   const [page = '', ...rest] = location.hash.replace(/^#\//, '').split('/').map(decodeURIComponent);
-  const place = el('div', {}, el('p', {class: 'quiet-text'}, 'Loading…')); // a late response only fills this detached element
+  const container = el('div', {}, el('p', {class: 'quiet-text'}, 'Loading…')); // a late response only fills this detached element
   const pages = {
-    '': () => overview(place, showState),
-    events: () => events(place),
-    buckets: () => buckets(place, rest[0] || ''),
-    objects: () => objects(place, rest[0], rest[1] || ''),
-    object: () => object(place, rest[0], rest[1], rest[2]),
-    users: () => users(place),
+    '': () => overview(container, showState),
+    events: () => events(container),
+    buckets: () => buckets(container, rest[0] || ''),
+    objects: () => objects(container, rest[0], rest[1] || ''),
+    object: () => object(container, rest[0], rest[1], rest[2]),
+    users: () => users(container),
   };
   const shown = pages[page] && !onlyHealth ? page : '';
   const tab = {'': 'overview', objects: 'buckets', object: 'buckets'}[shown] || shown;
@@ -42,9 +42,9 @@ function route() {
     else link.removeAttribute('aria-current');
   });
   momentBar.hidden = tab === 'events' || tab === 'users'; // these pages have no point-in-time view
-  main.replaceChildren(place);
-  const ends = pages[shown]();
-  leave = typeof ends === 'function' ? ends : null;
+  main.replaceChildren(container);
+  const cleanup = pages[shown]();
+  stopPage = typeof cleanup === 'function' ? cleanup : null;
 }
 
 function begin(session) {
@@ -55,9 +55,9 @@ function begin(session) {
   bar.hidden = false;
   stopState = every(5000, async () => {
     try {
-      showState(await ask('status'));
+      showState(await request('status'));
     } catch (failure) {
-      if (failure instanceof Refused && failure.status === 401) location.reload();
+      if (failure instanceof ApiError && failure.status === 401) location.reload();
       else showState({state: 'unreachable', reasons: [failure.message]});
     }
   });
@@ -67,26 +67,26 @@ function begin(session) {
 }
 
 function signIn() {
-  const said = el('p', {class: 'refusal', role: 'alert'});
+  const errorText = el('p', {class: 'refusal', role: 'alert'});
   const key = el('input', {id: 'key', autocomplete: 'username', required: true, spellcheck: 'false', autocapitalize: 'off'});
   const secret = el('input', {id: 'secret', type: 'password', autocomplete: 'current-password', required: true});
   const form = el('form', {class: 'card sign-in'},
     el('img', {src: 'icon.svg', alt: '', width: 44, height: 44}), el('h1', {}, 'CyxCloud'),
     el('label', {for: 'key'}, 'Access key'), key, el('label', {for: 'secret'}, 'Secret key'), secret,
-    el('button', {class: 'primary'}, 'Sign in'), said,
+    el('button', {class: 'primary'}, 'Sign in'), errorText,
     el('p', {class: 'quiet-text'}, 'Use the root key pair or the health-only key pair. ', el('code', {}, './cyxcloud dev'),
       ' stores the root key pair in ', el('code', {}, 'data/credentials'), '.'));
   form.addEventListener('submit', async event => {
     event.preventDefault();
-    said.textContent = '';
+    errorText.textContent = '';
     try {
-      await ask('session', {}, {
+      await request('session', {}, {
         method: 'POST', headers: {'Content-Type': 'application/json'},
         body: JSON.stringify({accessKey: key.value.trim(), secret: secret.value.trim()}),
       });
-      begin(await ask('session'));
+      begin(await request('session'));
     } catch (failure) {
-      said.textContent = failure.message;
+      errorText.textContent = failure.message;
       secret.select();
     }
   });
@@ -95,32 +95,32 @@ function signIn() {
 }
 
 document.getElementById('sign-out').addEventListener('click', async () => {
-  await ask('session', {}, {method: 'DELETE'});
+  await request('session', {}, {method: 'DELETE'});
   location.hash = '';
   location.reload();
 });
 
 const dark = () => root.dataset.theme ? root.dataset.theme === 'dark' : matchMedia('(prefers-color-scheme: dark)').matches;
-const kept = localStorage.getItem('theme');
-if (kept) root.dataset.theme = kept;
+const savedTheme = localStorage.getItem('theme');
+if (savedTheme) root.dataset.theme = savedTheme;
 document.getElementById('theme').addEventListener('click', () => {
   root.dataset.theme = dark() ? 'light' : 'dark';
   localStorage.setItem('theme', root.dataset.theme);
 });
 
 // Pressing g and then a letter opens a page.
-let going = 0;
+let prefixKeyAtMs = 0;
 document.addEventListener('keydown', event => {
   if (bar.hidden || event.ctrlKey || event.metaKey || event.altKey || /INPUT|SELECT|TEXTAREA/.test(event.target.tagName)) return;
   if (event.key === 'g') {
-    going = Date.now();
-  } else if (Date.now() - going < 1500) {
+    prefixKeyAtMs = Date.now();
+  } else if (Date.now() - prefixKeyAtMs < 1500) {
     const to = {o: '#/', e: '#/events', b: '#/buckets', u: '#/users'}[event.key];
     if (to) location.hash = to;
-    going = 0;
+    prefixKeyAtMs = 0;
   } else if (event.key === 't') {
     document.getElementById('moment-range')?.focus();
   }
 });
 
-ask('session').then(begin, signIn);
+request('session').then(begin, signIn);

@@ -1,40 +1,40 @@
 // Live view of the event log.
-import {ask, card, el, problem} from './page.js';
+import {request, card, el, problem} from './page.js';
 
 const ROWS_MAX = 400;
 
 /** Returns the one-line summary of a collapsed event. */
-function gist(value) {
+function summarize(value) {
   const parts = [];
-  const walk = node => {
+  const visit = node => {
     for (const [name, part] of Object.entries(node)) {
       if (parts.length >= 5) return;
       if (part === null || part === '' || Array.isArray(part)) continue;
-      if (typeof part === 'object') walk(part);
+      if (typeof part === 'object') visit(part);
       else if (name !== 'commandId') parts.push(`${name} ${String(part).slice(0, 36)}`);
     }
   };
-  walk(value);
+  visit(value);
   return parts.join(' · ');
 }
 
 export function events(main) {
   let source = null;
   let paused = false;
-  let waiting = [];
+  let pending = [];
   let seen = 0;
   const rows = el('ol', {class: 'events', 'aria-label': 'Events, newest first'});
-  const said = el('span', {class: 'quiet-text', role: 'status'}, 'connecting');
+  const statusText = el('span', {class: 'quiet-text', role: 'status'}, 'connecting');
   const topic = el('select', {id: 'f-topic', onchange: connect}, el('option', {value: ''}, 'all except heartbeats, access log'));
   const node = el('select', {id: 'f-node', onchange: connect}, el('option', {value: ''}, 'any'));
   const suggestions = el('datalist', {id: 'f-buckets'}); // the first page only: any name can be typed
   const bucket = el('input', {id: 'f-bucket', type: 'search', list: 'f-buckets', placeholder: 'any, or type a name', onchange: connect});
   const pause = el('button', {type: 'button', title: 'p', onclick: toggle}, 'Pause');
-  const clear = el('button', {type: 'button', onclick: () => { rows.replaceChildren(); waiting = []; seen = 0; }}, 'Clear');
+  const clear = el('button', {type: 'button', onclick: () => { rows.replaceChildren(); pending = []; seen = 0; }}, 'Clear');
   main.replaceChildren(card('Events',
     el('div', {class: 'filters'},
       el('label', {for: 'f-topic'}, 'Topic ', topic), el('label', {for: 'f-node'}, 'Node ', node),
-      el('label', {for: 'f-bucket'}, 'Bucket ', bucket), suggestions, pause, clear, said), rows));
+      el('label', {for: 'f-bucket'}, 'Bucket ', bucket), suggestions, pause, clear, statusText), rows));
 
   function row(event) {
     const details = el('details', {});
@@ -42,7 +42,7 @@ export function events(main) {
       el('time', {}, event.timestamp.slice(11, 23)),
       el('span', {class: 'type ' + kind(event.type)}, event.type),
       el('span', {class: 'topic'}, event.topic.slice(4)),
-      el('span', {class: 'gist'}, gist(event.value))));
+      el('span', {class: 'gist'}, summarize(event.value))));
     details.addEventListener('toggle', () => {
       if (details.open && details.children.length === 1) {
         details.append(el('pre', {}, JSON.stringify(event, null, 2)));
@@ -60,11 +60,11 @@ export function events(main) {
 
   function flush() {
     frame = 0;
-    if (paused || !waiting.length) return;
-    rows.prepend(...waiting.slice(-ROWS_MAX).reverse().map(row));
-    waiting = [];
+    if (paused || !pending.length) return;
+    rows.prepend(...pending.slice(-ROWS_MAX).reverse().map(row));
+    pending = [];
     while (rows.children.length > ROWS_MAX) rows.lastChild.remove();
-    said.textContent = `live, ${seen} seen`;
+    statusText.textContent = `live, ${seen} seen`;
   }
   let frame = 0;
 
@@ -72,14 +72,14 @@ export function events(main) {
     if (source) source.close();
     const parameters = new URLSearchParams({topics: topic.value, node: node.value, bucket: bucket.value});
     source = new EventSource('api/events?' + parameters);
-    source.onopen = () => { said.textContent = 'live'; };
-    source.onerror = () => { said.textContent = source.readyState === 2 ? 'rejected: too many streams, or signed out' : 'reconnecting'; };
+    source.onopen = () => { statusText.textContent = 'live'; };
+    source.onerror = () => { statusText.textContent = source.readyState === 2 ? 'rejected: too many streams, or signed out' : 'reconnecting'; };
     source.onmessage = message => {
       seen++;
-      waiting.push(JSON.parse(message.data));
-      if (waiting.length > ROWS_MAX) waiting.shift();
+      pending.push(JSON.parse(message.data));
+      if (pending.length > ROWS_MAX) pending.shift();
       if (!frame) frame = setTimeout(flush, 100);
-      if (paused) said.textContent = `paused, ${seen} seen`;
+      if (paused) statusText.textContent = `paused, ${seen} seen`;
     };
   }
 
@@ -95,7 +95,7 @@ export function events(main) {
   document.addEventListener('keydown', key);
   (async () => {
     try {
-      const [topics, status, buckets] = await Promise.all([ask('topics'), ask('status'), ask('buckets')]);
+      const [topics, status, buckets] = await Promise.all([request('topics'), request('status'), request('buckets')]);
       topics.topics.forEach(one => topic.append(el('option', {value: one.name, title: one.about}, one.name.slice(4))));
       (status.nodes || []).forEach(one => node.append(el('option', {value: one.id}, one.id)));
       buckets.buckets.forEach(one => suggestions.append(el('option', {value: one.name})));

@@ -1,24 +1,24 @@
 // Selects the point in time that the pages show: now, or a time within the history window.
-import {ago, ask, el, moment, time} from './page.js';
+import {ago, request, el, moment, time} from './page.js';
 
 const MINUTE = 60_000;
 const STEPS = {ArrowLeft: -MINUTE, ArrowDown: -MINUTE, ArrowRight: MINUTE, ArrowUp: MINUTE, PageDown: -60 * MINUTE, PageUp: 60 * MINUTE};
-const SETTLE_MS = 200;
+const DEBOUNCE_MS = 200;
 
 /** Renders the slider and calls `changed` when the selected time changes. */
 export async function slider(bar, changed) {
-  const kept = await ask('history');
-  let newest = kept.nowMs;
-  let settling = 0;
-  const range = el('input', {type: 'range', id: 'moment-range', min: kept.fromMs, max: newest, step: 1000, title: 't'});
-  const said = el('output', {for: 'moment-range'});
+  const historyWindow = await request('history');
+  let newest = historyWindow.nowMs;
+  let debounceTimer = 0;
+  const range = el('input', {type: 'range', id: 'moment-range', min: historyWindow.fromMs, max: newest, step: 1000, title: 't'});
+  const output = el('output', {for: 'moment-range'});
   const back = el('button', {type: 'button', onclick: () => go(null)}, 'Back to now');
   range.value = newest;
 
   function show() {
-    const words = moment.at ? `${time(moment.at)}, ${ago(moment.at)}` : 'now';
-    said.textContent = words;
-    range.setAttribute('aria-valuetext', words);
+    const text = moment.at ? `${time(moment.at)}, ${ago(moment.at)}` : 'now';
+    output.textContent = text;
+    range.setAttribute('aria-valuetext', text);
     back.hidden = !moment.at;
     bar.classList.toggle('past', Boolean(moment.at));
   }
@@ -30,12 +30,12 @@ export async function slider(bar, changed) {
       range.value = newest;
       moment.at = null;
     } else {
-      moment.at = Math.max(kept.fromMs, at);
+      moment.at = Math.max(historyWindow.fromMs, at);
       range.value = moment.at;
     }
     show();
-    clearTimeout(settling);
-    settling = setTimeout(changed, SETTLE_MS);
+    clearTimeout(debounceTimer);
+    debounceTimer = setTimeout(changed, DEBOUNCE_MS);
   }
 
   range.addEventListener('input', () => go(Number(range.value)));
@@ -45,6 +45,6 @@ export async function slider(bar, changed) {
     event.preventDefault();
     go((moment.at || newest) + step);
   });
-  bar.replaceChildren(el('label', {for: 'moment-range'}, 'As of'), range, said, back);
+  bar.replaceChildren(el('label', {for: 'moment-range'}, 'As of'), range, output, back);
   show();
 }

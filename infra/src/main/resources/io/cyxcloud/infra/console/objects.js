@@ -1,5 +1,5 @@
 // Buckets, keys, versions, and where the shards of an object are.
-import {askThen, bytes, card, el, number, plural, problem, time} from './page.js';
+import {requestAsOf, bytes, card, el, number, plural, problem, time} from './page.js';
 
 const link = (...parts) => '#/' + parts.map(encodeURIComponent).join('/');
 
@@ -17,8 +17,8 @@ export async function buckets(main, prefix) {
   let after = '';
   async function page() {
     let found;
-    do { // a page of the past is empty if all of its buckets were created later
-      found = await askThen('buckets', {prefix, after});
+    do { // a point-in-time page is empty if all of its buckets were created later
+      found = await requestAsOf('buckets', {prefix, after});
       after = found.next;
     } while (found.truncated && !found.buckets.length);
     body.append(...found.buckets.map(one => one.deletedMs ? el('tr', {},
@@ -52,7 +52,7 @@ export async function objects(main, bucket, prefix) {
   search.addEventListener('change', () => { location.hash = link('objects', bucket, search.value); });
   let after = '';
   async function page() {
-    const found = await askThen('objects', {bucket, prefix, after});
+    const found = await requestAsOf('objects', {bucket, prefix, after});
     body.append(...found.prefixes.map(one => el('tr', {}, el('td', {colspan: 4},
       el('a', {href: link('objects', bucket, one)}, one.slice(prefix.lastIndexOf('/') + 1))))),
     ...found.objects.map(one => el('tr', {},
@@ -79,9 +79,9 @@ function shardMap(chunk) {
     const holders = chunk.shards.filter(shard => shard.index === index);
     const held = holders.filter(shard => shard.acknowledged);
     const kind = chunk.missing.includes(index) ? 'bad' : held.length ? 'good' : 'settling';
-    const words = `shard ${index}: ` + (held.length ? 'on ' + held.map(shard => shard.node).join(', ')
+    const description = `shard ${index}: ` + (held.length ? 'on ' + held.map(shard => shard.node).join(', ')
       : kind === 'bad' ? 'missing' : 'in flight to ' + holders.map(shard => shard.node).join(', '));
-    cells.push(el('span', {class: 'shard ' + kind + (index < chunk.dataShards ? '' : ' parity'), title: words, 'aria-label': words},
+    cells.push(el('span', {class: 'shard ' + kind + (index < chunk.dataShards ? '' : ' parity'), title: description, 'aria-label': description},
       el('b', {}, String(index)), el('small', {}, (held[0] || holders[0] || {node: 'nowhere'}).node)));
   }
   return el('div', {class: 'chunk'}, el('div', {class: 'row'},
@@ -98,7 +98,7 @@ function pairs(entries) {
 export async function object(main, bucket, key, version) {
   const parameters = {bucket, key, ...(version ? {version} : {})};
   try {
-    const found = await askThen('object', parameters);
+    const found = await requestAsOf('object', parameters);
     const shown = found.version;
     const parts = [el('div', {class: 'row'}, crumbs(bucket, key))];
     parts.push(el('section', {class: 'card'}, el('h2', {}, key.split('/').pop()), shown ? pairs([
@@ -115,14 +115,14 @@ export async function object(main, bucket, key, version) {
       el('td', {}, one.latest ? 'current' : '')))),
     found.versionsTruncated ? el('p', {class: 'quiet-text'},
       `Only the newest ${found.versions.length} versions are shown. ListObjectVersions returns all of them.`) : null));
-    if (found.body) parts.push(where(found.body, parameters));
+    if (found.body) parts.push(storageCard(found.body, parameters));
     main.replaceChildren(...parts);
   } catch (failure) {
     main.replaceChildren(crumbs(bucket, key), problem(failure));
   }
 }
 
-function where(body, parameters) {
+function storageCard(body, parameters) {
   if (body.kind === 'inline') {
     return card('Storage', el('p', {}, `Encrypted inline in the log (${number(body.sealedBytes)} bytes): small objects have no shards.`));
   }
@@ -130,7 +130,7 @@ function where(body, parameters) {
   const next = el('button', {type: 'button'}, 'More chunks');
   let stream = body.streamIndex;
   let shown = body.chunks.length;
-  const settle = () => {
+  const advance = () => {
     while (stream < body.streams.length && shown >= body.streams[stream].chunks) {
       stream++;
       shown = 0;
@@ -139,16 +139,16 @@ function where(body, parameters) {
   };
   next.addEventListener('click', async () => {
     try {
-      const more = await askThen('object', {...parameters, stream, chunk: shown});
+      const more = await requestAsOf('object', {...parameters, stream, chunk: shown});
       if (shown === 0) chunks.append(el('h3', {class: 'stream'}, `Part ${stream + 1}`));
       chunks.append(...more.body.chunks.map(shardMap));
       shown += Math.max(1, more.body.chunks.length);
-      settle();
+      advance();
     } catch (failure) {
       chunks.append(problem(failure));
     }
   });
-  settle();
+  advance();
   const total = body.streams.reduce((sum, one) => sum + one.chunks, 0);
   return card('Shard locations', el('p', {class: 'quiet-text'},
     `${plural(total, 'chunk')} in ${plural(body.streams.length, 'stream')}. Filled: data; outlined: parity.`), chunks, next);

@@ -1,5 +1,5 @@
 // Cluster overview: health, key figures, plots, node map, redundancy and repair.
-import {ago, ask, askThen, bytes, card, el, every, moment, number, percent, plural, problem, time} from './page.js';
+import {ago, request, requestAsOf, bytes, card, el, every, moment, number, percent, plural, problem, time} from './page.js';
 import {Plot} from './plot.js';
 
 const SERIES_MS = 5000;
@@ -12,10 +12,10 @@ function figure(label, value, detail = '', kind = '') {
 
 function figures(status) {
   const redundancy = status.redundancy;
-  const answering = status.nodes.filter(node => node.health === 'healthy').length;
+  const healthyCount = status.nodes.filter(node => node.health === 'healthy').length;
   const used = status.capacity.usedBytes / Math.max(1, status.capacity.totalBytes);
   return [
-    figure('Nodes', `${answering} of ${status.nodes.length}`, 'healthy', answering < status.nodes.length ? 'warn' : ''),
+    figure('Nodes', `${healthyCount} of ${status.nodes.length}`, 'healthy', healthyCount < status.nodes.length ? 'warn' : ''),
     redundancy && figure('Chunks', number(redundancy.chunks),
       redundancy.lost ? plural(redundancy.lost, 'chunk') + ' cannot be read'
         : redundancy.degraded ? number(redundancy.degraded) + ' degraded'
@@ -32,7 +32,7 @@ function figures(status) {
 
 function nodeTile(node, open) {
   const fill = node.capacityBytes ? node.usedBytes / node.capacityBytes : 0;
-  const silent = !node.lastHeartbeatMs;
+  const noHeartbeat = !node.lastHeartbeatMs;
   return el('button', {
     class: 'node ' + node.health, type: 'button',
     'aria-label': `${node.id}, ${node.health}, ${percent(fill)} full`,
@@ -40,18 +40,18 @@ function nodeTile(node, open) {
   },
   el('span', {class: 'node-name'}, el('i', {class: 'dot', 'aria-hidden': 'true'}), node.id),
   el('span', {class: 'meter'}, el('span', {class: fill > 0.9 ? 'bad' : fill > 0.75 ? 'warn' : '', style: {width: Math.max(fill * 100, 1) + '%'}})),
-  el('span', {class: 'node-detail'}, node.health === 'healthy' && !silent ? percent(fill) : node.order || node.health));
+  el('span', {class: 'node-detail'}, node.health === 'healthy' && !noHeartbeat ? percent(fill) : node.order || node.health));
 }
 
 function map(nodes, open) {
-  const places = new Map();
+  const datacenters = new Map();
   for (const node of nodes) {
-    if (!places.has(node.datacenter)) places.set(node.datacenter, new Map());
-    const racks = places.get(node.datacenter);
+    if (!datacenters.has(node.datacenter)) datacenters.set(node.datacenter, new Map());
+    const racks = datacenters.get(node.datacenter);
     if (!racks.has(node.rack)) racks.set(node.rack, []);
     racks.get(node.rack).push(node);
   }
-  return el('div', {class: 'map'}, [...places].sort().map(([name, racks]) =>
+  return el('div', {class: 'map'}, [...datacenters].sort().map(([name, racks]) =>
     el('div', {class: 'datacenter'}, el('h3', {}, name),
       el('div', {class: 'racks'}, [...racks].sort().map(([rack, of]) =>
         el('div', {class: 'rack'}, el('h4', {}, rack), of.map(node => nodeTile(node, open))))))));
@@ -85,8 +85,8 @@ function histogram(redundancy) {
     const most = Math.max(...one.levels.map(level => level.chunks));
     return el('div', {class: 'levels'}, el('h3', {}, `${one.name}, ${one.shards} shards`),
       one.levels.map(level => {
-        const whole = level.available === one.shards;
-        const kind = level.settling ? 'settling' : whole ? 'good' : level.survives < 0 ? 'bad'
+        const fullyRedundant = level.available === one.shards;
+        const kind = level.settling ? 'settling' : fullyRedundant ? 'good' : level.survives < 0 ? 'bad'
           : level.survives === 0 ? 'critical' : 'warn';
         const meaning = level.settling ? 'writes in flight' : level.survives < 0 ? 'cannot be read'
           : `survive any ${level.survives} losses`;
@@ -115,7 +115,7 @@ function repairs(repair) {
 /** Renders the cluster map at a past time. Chunk counts are not available for the past. */
 async function past(main) {
   try {
-    const status = await askThen('status');
+    const status = await requestAsOf('status');
     const healthy = status.nodes.filter(node => node.health === 'healthy').length;
     const sum = name => status.nodes.reduce((all, node) => all + node[name], 0);
     const detail = el('div', {class: 'node-open', 'aria-live': 'polite'});
@@ -163,9 +163,9 @@ export function overview(main, onStatus) {
     card('Last hour', el('div', {class: 'plots'}, plots.map(plot => plot.element))),
     card('Repair and moves', repairBox));
   const open = id => { opened = opened === id ? null : id; showNode(); };
-  const looks = every(STATUS_MS, async () => {
+  const stopStatusPoll = every(STATUS_MS, async () => {
     try {
-      status = await ask('status');
+      status = await request('status');
       onStatus(status);
       verdict.replaceChildren(...status.reasons.map(reason =>
         el('p', {class: 'reason ' + status.state}, reason)));
@@ -184,16 +184,16 @@ export function overview(main, onStatus) {
       verdict.replaceChildren(problem(failure));
     }
   });
-  const draws = every(SERIES_MS, async () => {
+  const stopSeriesPoll = every(SERIES_MS, async () => {
     try {
-      const series = await ask('series');
+      const series = await request('series');
       if (series.atMs.length) plots.forEach(plot => plot.draw(series));
     } catch {
       // the status poll reports the error
     }
   });
   return () => {
-    looks();
-    draws();
+    stopStatusPoll();
+    stopSeriesPoll();
   };
 }

@@ -2,20 +2,20 @@
 
 /** Creates an element; children are elements or text, never markup. */
 export function el(tag, attributes = {}, ...children) {
-  const made = document.createElement(tag);
+  const element = document.createElement(tag);
   for (const [name, value] of Object.entries(attributes)) {
     if (name.startsWith('on')) {
-      made.addEventListener(name.slice(2), value);
+      element.addEventListener(name.slice(2), value);
     } else if (name === 'style') {
-      for (const [property, to] of Object.entries(value)) made.style.setProperty(property, to);
+      for (const [property, to] of Object.entries(value)) element.style.setProperty(property, to);
     } else if (value === true) {
-      made.setAttribute(name, '');
+      element.setAttribute(name, '');
     } else if (value !== false && value !== null && value !== undefined) {
-      made.setAttribute(name, value);
+      element.setAttribute(name, value);
     }
   }
-  made.append(...children.flat(Infinity).filter(child => child !== null && child !== undefined));
-  return made;
+  element.append(...children.flat(Infinity).filter(child => child !== null && child !== undefined));
+  return element;
 }
 
 const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
@@ -31,7 +31,7 @@ export function bytes(count) {
 }
 
 export const number = count => count.toLocaleString('en-US');
-export const percent = share => (share * 100).toFixed(share < 0.1 ? 1 : 0) + ' %';
+export const percent = fraction => (fraction * 100).toFixed(fraction < 0.1 ? 1 : 0) + ' %';
 export const plural = (count, word) => `${number(count)} ${word}${count === 1 ? '' : 's'}`;
 export const time = ms => new Date(ms).toISOString().replace('T', ' ').slice(0, 19) + 'Z';
 
@@ -43,20 +43,20 @@ export function ago(ms, nowMs = Date.now()) {
   return Math.round(seconds / 86400) + ' days ago';
 }
 
-export class Refused extends Error {
+export class ApiError extends Error {
   constructor(status, message) {
     super(message);
     this.status = status;
   }
 }
 
-/** Sends an API request. Throws Refused with the server's error message. */
-export async function ask(path, parameters = {}, options = {}) {
+/** Sends an API request. Throws ApiError with the server's error message. */
+export async function request(path, parameters = {}, options = {}) {
   const query = new URLSearchParams(parameters).toString();
-  const answer = await fetch('api/' + path + (query ? '?' + query : ''), options);
-  if (answer.status === 204) return null;
-  const json = await answer.json().catch(() => ({error: answer.statusText}));
-  if (!answer.ok) throw new Refused(answer.status, json.error);
+  const response = await fetch('api/' + path + (query ? '?' + query : ''), options);
+  if (response.status === 204) return null;
+  const json = await response.json().catch(() => ({error: response.statusText}));
+  if (!response.ok) throw new ApiError(response.status, json.error);
   return json;
 }
 
@@ -64,8 +64,8 @@ export async function ask(path, parameters = {}, options = {}) {
 export const moment = {at: null};
 
 /** Sends an API request as of the selected point in time. */
-export const askThen = (path, parameters = {}) =>
-  ask(path, moment.at ? {...parameters, asOf: moment.at} : parameters);
+export const requestAsOf = (path, parameters = {}) =>
+  request(path, moment.at ? {...parameters, asOf: moment.at} : parameters);
 
 /** Returns an error card to show in place of a page. */
 export function problem(failure) {
@@ -78,16 +78,16 @@ export function card(title, ...children) {
 
 /** Repeats a task while the page is visible. Returns a function that stops it. */
 export function every(ms, work) {
-  let ended = false;
+  let stopped = false;
   let timer = 0;
   const round = async () => {
-    if (ended) return;
+    if (stopped) return;
     if (!document.hidden) await work();
-    if (!ended) timer = setTimeout(round, ms);
+    if (!stopped) timer = setTimeout(round, ms);
   };
   round();
   return () => {
-    ended = true;
+    stopped = true;
     clearTimeout(timer);
   };
 }

@@ -6,12 +6,12 @@ const HEIGHT = 110;
 const FOOT = 16;
 
 function svg(tag, attributes) {
-  const made = document.createElementNS(NS, tag);
-  for (const [name, value] of Object.entries(attributes)) made.setAttribute(name, value);
-  return made;
+  const element = document.createElementNS(NS, tag);
+  for (const [name, value] of Object.entries(attributes)) element.setAttribute(name, value);
+  return element;
 }
 
-/** The next of 1, 2, 5, 10, 20, ... */
+/** Rounds up to the next value in the sequence 1, 2, 5, 10, 20, ... */
 function nice(value) {
   if (value <= 0) return 1;
   const power = 10 ** Math.floor(Math.log10(value));
@@ -20,13 +20,13 @@ function nice(value) {
 
 export class Plot {
   /**
-   * @param title what is plotted
+   * @param title the heading of the plot
    * @param series [{key, label}], at most two
-   * @param show a value for people
+   * @param format formats a value for display
    */
-  constructor(title, series, show) {
+  constructor(title, series, format) {
     this.series = series;
-    this.show = show;
+    this.format = format;
     this.data = null;
     this.svg = svg('svg', {
       viewBox: `0 0 ${WIDTH} ${HEIGHT + FOOT}`, class: 'plot', role: 'img', preserveAspectRatio: 'none',
@@ -64,8 +64,8 @@ export class Plot {
     this.x = ms => (ms - from) / span * WIDTH;
     const y = value => HEIGHT - value / top * (HEIGHT - 6);
     this.svg.replaceChildren();
-    for (const share of [0.5, 1]) {
-      const line = y(top * share);
+    for (const fraction of [0.5, 1]) {
+      const line = y(top * fraction);
       this.svg.append(svg('line', {x1: 0, x2: WIDTH, y1: line, y2: line, class: 'grid'}));
     }
     this.svg.append(svg('line', {x1: 0, x2: WIDTH, y1: HEIGHT, y2: HEIGHT, class: 'axis'}));
@@ -77,14 +77,14 @@ export class Plot {
       }
       this.svg.append(svg('polyline', {points: points.join(' '), class: 'line line-' + index}));
     });
-    this.top.textContent = this.show(top);
+    this.top.textContent = this.format(top);
     this.foot.replaceChildren(
       ...[from, from + span].map(ms => {
         const label = document.createElement('span');
         label.textContent = new Date(ms).toLocaleTimeString('en-GB');
         return label;
       }));
-    this.say(at.length - 1);
+    this.showValues(at.length - 1);
   }
 
   point(event) {
@@ -99,15 +99,15 @@ export class Plot {
     this.svg.querySelectorAll('.cursor').forEach(old => old.remove());
     const line = this.x(at[nearest]);
     this.svg.append(svg('line', {x1: line, x2: line, y1: 0, y2: HEIGHT, class: 'cursor'}));
-    this.say(nearest, new Date(at[nearest]).toLocaleTimeString('en-GB') + '  ');
+    this.showValues(nearest, new Date(at[nearest]).toLocaleTimeString('en-GB') + '  ');
   }
 
-  say(index, before = '') {
-    this.value.replaceChildren(before);
+  showValues(index, prefix = '') {
+    this.value.replaceChildren(prefix);
     this.series.forEach((one, i) => {
       const part = document.createElement('span');
       part.className = 'key key-' + i;
-      part.textContent = (one.label ? one.label + ' ' : '') + this.show(this.data[one.key][index]);
+      part.textContent = (one.label ? one.label + ' ' : '') + this.format(this.data[one.key][index]);
       this.value.append(part);
     });
   }

@@ -1,9 +1,9 @@
 // Users and their access keys.
-import {ask, card, el, problem, time} from './page.js';
+import {request, card, el, problem, time} from './page.js';
 
 export async function users(main) {
   try {
-    const found = await ask('users');
+    const found = await request('users');
     main.replaceChildren(card('Users', found.users.length ? el('div', {class: 'scroll'}, el('table', {},
       el('thead', {}, el('tr', {}, ['Name', 'Owner id', 'Created', 'Access keys'].map(name => el('th', {scope: 'col'}, name)))),
       el('tbody', {}, found.users.map(user => el('tr', {},

@@ -8,7 +8,7 @@ import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.infra.OperatorException;
-import io.cyxcloud.infra.archive.core.Cut;
+import io.cyxcloud.infra.archive.core.ExportManifest;
 import io.cyxcloud.infra.broker.BrokerLink;
 import io.cyxcloud.infra.broker.TestBroker;
 import java.nio.file.Files;
@@ -27,12 +27,12 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests imports. Each test gets a new broker, as an import requires.
  */
 class LogImportIT {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private TestBroker broker;
 
     @BeforeEach
     void start() throws Exception {
-        broker = TestBroker.start(folder);
+        broker = TestBroker.start(directory);
     }
 
     @AfterEach
@@ -45,7 +45,7 @@ class LogImportIT {
  */
     @Test
     void anImportKeepsOffsetsAndTimes() throws Exception {
-        SampleExport export = new SampleExport(new ArchiveFolder(folder.resolve("export")));
+        SampleExport export = new SampleExport(new ArchiveDirectory(directory.resolve("export")));
         var _ = export.add(1, true, commands(0, 500));
         var _ = export.add(2, true, commands(500, 1_000));
         var _ = importLog();
@@ -67,28 +67,28 @@ class LogImportIT {
     }
 
     @Test
-    void anImportThatWasCutOffIsToldAndNotGoneOnWith() throws Exception {
-        SampleExport export = new SampleExport(new ArchiveFolder(folder.resolve("export")));
+    void rejectsRemainsOfInterruptedImport() throws Exception {
+        SampleExport export = new SampleExport(new ArchiveDirectory(directory.resolve("export")));
         var _ = export.add(1, true, commands(0, 500));
         Path second =
-                folder.resolve("export")
-                        .resolve(export.add(2, true, commands(500, 1_000)).cut().file());
-        byte[] whole = Files.readAllBytes(second);
+                directory.resolve("export")
+                        .resolve(export.add(2, true, commands(500, 1_000)).manifest().file());
+        byte[] original = Files.readAllBytes(second);
         Files.delete(second);
         assertThatThrownBy(this::importLog).hasMessageContaining("is missing");
-        Files.write(second, whole);
+        Files.write(second, original);
         assertThatThrownBy(this::importLog)
                 .isInstanceOf(OperatorException.class)
                 .hasMessageContaining("a previous import was interrupted")
                 .hasMessageContaining("delete their data directories");
-        try (BrokerLink link = new BrokerLink(broker.impatient())) {
+        try (BrokerLink link = new BrokerLink(broker.kafkaWithShortWait())) {
             assertThatThrownBy(link::awaitTopics)
                     .hasMessageContaining("an import of the log has not finished");
         }
     }
 
-    private Cut importLog() throws Exception {
-        return new LogImport(broker.kafka(), new ArchiveFolder(folder.resolve("export")), _ -> {})
+    private ExportManifest importLog() throws Exception {
+        return new LogImport(broker.kafka(), new ArchiveDirectory(directory.resolve("export")), _ -> {})
                 .run();
     }
 

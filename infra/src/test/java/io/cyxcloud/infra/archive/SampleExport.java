@@ -3,8 +3,8 @@ package io.cyxcloud.infra.archive;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.ContainerFile;
 import io.cyxcloud.events.log.LoggedRecord;
-import io.cyxcloud.infra.archive.CutChain.Link;
-import io.cyxcloud.infra.archive.core.Cut;
+import io.cyxcloud.infra.archive.ManifestChain.Link;
+import io.cyxcloud.infra.archive.core.ExportManifest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,20 +15,20 @@ import java.util.TreeMap;
  * Writes export steps from synthetic records.
  */
 public final class SampleExport {
-    private static final AvroCodec<LoggedRecord> CODEC = AvroCodec.ofEvents(LoggedRecord.class);
+    private static final AvroCodec<LoggedRecord> CODEC = AvroCodec.forEvents(LoggedRecord.class);
 
     private final Archive archive;
-    private final CutChain chain;
+    private final ManifestChain chain;
 
     public SampleExport(Archive archive) {
         this.archive = archive;
-        this.chain = new CutChain(archive);
+        this.chain = new ManifestChain(archive);
     }
 
     /**
  * Adds a step. Reusing a step number simulates a conflicting writer.
  */
-    public Link add(long number, boolean whole, List<LoggedRecord> records) throws IOException {
+    public Link add(long number, boolean consistent, List<LoggedRecord> records) throws IOException {
         byte[] file;
         try (ContainerFile<LoggedRecord> container = new ContainerFile<>(CODEC)) {
             for (LoggedRecord record : records) {
@@ -36,23 +36,23 @@ public final class SampleExport {
             }
             file = container.finish();
         }
-        String digest = CutChain.digest(file);
+        String digest = ManifestChain.digest(file);
         Link before = number == 1 ? null : chain.read(number - 1);
-        Cut cut =
-                new Cut(
-                        Cut.FORMAT,
+        ExportManifest manifest =
+                new ExportManifest(
+                        ExportManifest.FORMAT,
                         number,
                         before == null ? "" : before.digest(),
                         number,
                         "cluster",
-                        whole,
-                        Cut.records(number, digest),
+                        consistent,
+                        ExportManifest.recordsName(number, digest),
                         digest,
                         records.size(),
-                        before == null ? 0 : before.cut().recordsSoFar(),
-                        ends(before == null ? Map.of() : before.cut().ends(), records));
-        var _ = archive.create(cut.file(), file);
-        return chain.add(cut);
+                        before == null ? 0 : before.manifest().recordsSoFar(),
+                        ends(before == null ? Map.of() : before.manifest().ends(), records));
+        var _ = archive.create(manifest.file(), file);
+        return chain.add(manifest);
     }
 
     private static Map<String, List<Long>> ends(

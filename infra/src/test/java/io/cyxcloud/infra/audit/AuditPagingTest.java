@@ -2,7 +2,7 @@ package io.cyxcloud.infra.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.events.query.MetadataAnswer.BucketsAnswer;
+import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.UploadPage;
 import io.cyxcloud.events.query.VersionPage;
@@ -52,18 +52,18 @@ class AuditPagingTest {
                         Proxy.newProxyInstance(
                                 Metadata.class.getClassLoader(),
                                 new Class<?>[] {Metadata.class},
-                                this::answer);
-        assertThat(new Audit(metadata, null, () -> ClusterMap.EMPTY, false, _ -> {}).all().whole())
+                                this::invokeMetadata);
+        assertThat(new Audit(metadata, null, () -> ClusterMap.EMPTY, false, _ -> {}).all().complete())
                 .isTrue();
         assertThat(listed.size()).isEqualTo(BUCKET_COUNT);
     }
 
-    private Object answer(Object proxy, Method method, Object[] arguments) throws Throwable {
+    private Object invokeMetadata(Object proxy, Method method, Object[] arguments) throws Throwable {
         return switch (method.getName()) {
             case "buckets" -> {
                 FindBuckets query = (FindBuckets) arguments[0];
                 Collection<BucketRow> rest = buckets.tailMap(query.after(), false).values();
-                yield new BucketsAnswer(
+                yield new BucketsResponse(
                         rest.stream().limit(query.countMax()).toList(),
                         rest.size() > query.countMax(),
                         BUCKET_COUNT);

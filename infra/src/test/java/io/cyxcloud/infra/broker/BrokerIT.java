@@ -19,7 +19,7 @@ import io.cyxcloud.infra.doctor.DurabilityCheck;
 import io.cyxcloud.infra.process.ChildProcess;
 import io.cyxcloud.infra.settlement.SettlementScenario;
 import io.cyxcloud.infra.usage.StatementsScenario;
-import io.cyxcloud.infra.usage.core.Statement;
+import io.cyxcloud.infra.usage.core.UsageStatement;
 import io.cyxcloud.shardstore.kafka.EventLogHeartbeats;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -54,12 +54,12 @@ class BrokerIT {
     private static final ConfigResource OBJECT_EVENTS =
             new ConfigResource(ConfigResource.Type.TOPIC, Topics.OBJECT_EVENTS.name());
 
-    @TempDir private static Path folder;
+    @TempDir private static Path directory;
     private static TestBroker broker;
 
     @BeforeAll
     static void start() throws Exception {
-        broker = TestBroker.start(folder);
+        broker = TestBroker.start(directory);
     }
 
     @AfterAll
@@ -80,7 +80,7 @@ class BrokerIT {
     }
 
     @Test
-    void topicsOfEarlierVersionsLearnToTakeLargeRecords() throws Exception {
+    void raisesRecordSizeLimitOfOldTopics() throws Exception {
         ConfigEntry small = new ConfigEntry(TopicDefinition.RECORD_SIZE, "1048588");
         try (Admin admin = Admin.create(BrokerLink.access(broker.kafka()).with(Map.of()));
                 BrokerLink link = new BrokerLink(broker.kafka())) {
@@ -151,7 +151,7 @@ class BrokerIT {
     }
 
     @Test
-    void recordsOutliveTheBrokersDeathAndReadersGoOn() throws Exception {
+    void recordsSurviveBrokerCrashAndReadersResume() throws Exception {
         NodeEvent event =
                 new NodeJoined(
                         new NodeId("n1"),
@@ -160,17 +160,17 @@ class BrokerIT {
                         1,
                         5);
         EventLogHeartbeats heartbeats = new EventLogHeartbeats(BrokerLink.access(broker.kafka()));
-        List<Long> heard = new CopyOnWriteArrayList<>();
-        var _ = heartbeats.follow(new NodeId("n1"), beat -> heard.add(beat.sequence()));
-        beat("n1", 1);
-        beat("n2", 2);
-        await().atMost(Duration.ofSeconds(15)).until(() -> heard.equals(List.of(1L)));
+        List<Long> received = new CopyOnWriteArrayList<>();
+        var _ = heartbeats.subscribe(new NodeId("n1"), heartbeat -> received.add(heartbeat.sequence()));
+        sendHeartbeat("n1", 1);
+        sendHeartbeat("n2", 2);
+        await().atMost(Duration.ofSeconds(15)).until(() -> received.equals(List.of(1L)));
         try (EventLog log =
-                new EventLog(BrokerLink.access(broker.kafka()), "it", EventLog.Limits.PROMPT)) {
+                new EventLog(BrokerLink.access(broker.kafka()), "it", EventLog.Limits.LOW_LATENCY)) {
             log.append(Topics.NODE_EVENTS, RecordKeys.ofText("n1"), event).get();
         }
         broker.process().kill();
-        broker.startAgain();
+        broker.restart();
         EventTail<NodeEvent> tail =
                 new EventTail<>(
                         BrokerLink.access(broker.kafka()),
@@ -180,34 +180,34 @@ class BrokerIT {
         tail.drain((_, _, value) -> read.add(value));
         tail.closeIdle();
         assertThat(read).containsExactly(event);
-        beat("n1", 3);
-        await().atMost(Duration.ofSeconds(30)).until(() -> heard.equals(List.of(1L, 3L)));
+        sendHeartbeat("n1", 3);
+        await().atMost(Duration.ofSeconds(30)).until(() -> received.equals(List.of(1L, 3L)));
         heartbeats.close();
     }
 
     @Test
-    void whatNewerSoftwareWritesIsReadAndNotFolded() throws Exception {
-        new NewerSoftware(BrokerLink.access(broker.kafka())).run();
+    void recordsOfNewerSchemasAreReadableButNotFolded() throws Exception {
+        new NewerSchemaScenario(BrokerLink.access(broker.kafka())).run();
     }
 
     @Test
     void daysAreClosedAndPaidOnce() throws Exception {
         KafkaAccess kafka = BrokerLink.access(broker.kafka());
-        Statement statement = new StatementsScenario(kafka).run();
-        new SettlementScenario(kafka, statement, folder)
+        UsageStatement statement = new StatementsScenario(kafka).run();
+        new SettlementScenario(kafka, statement, directory)
                 .run(StatementsScenario.NODE.value(), 10_000);
     }
 
     @Test
-    void transactionsThatItsDeathCutOffAreEndedWhereverTheyWrote() throws Exception {
+    void abortsCrashInterruptedTransactionOnAllPartitions() throws Exception {
         int partitions = 4;
-        Producer<byte[], byte[]> cutOff = transactional("cut-off", Duration.ofSeconds(1));
-        cutOff.beginTransaction();
+        Producer<byte[], byte[]> interrupted = transactional("cut-off", Duration.ofSeconds(1));
+        interrupted.beginTransaction();
         for (int p = 0; p < partitions; p++) {
-            cutOff.send(record(p, "half")).get();
+            interrupted.send(record(p, "half")).get();
         }
         broker.process().kill();
-        broker.startAgain();
+        broker.restart();
         try (Producer<byte[], byte[]> next = transactional("next", Duration.ofSeconds(60))) {
             next.beginTransaction();
             for (int p = 0; p < partitions; p++) {
@@ -217,7 +217,7 @@ class BrokerIT {
         }
         assertThat(readCommitted(partitions))
                 .containsExactlyInAnyOrder("0 whole", "1 whole", "2 whole", "3 whole");
-        cutOff.close(Duration.ZERO);
+        interrupted.close(Duration.ZERO);
     }
 
     private Producer<byte[], byte[]> transactional(String id, Duration timeout) {
@@ -263,9 +263,9 @@ class BrokerIT {
         return read;
     }
 
-    private void beat(String node, long sequence) throws Exception {
+    private void sendHeartbeat(String node, long sequence) throws Exception {
         NodeEndpoint endpoint = new NodeEndpoint("127.0.0.1", 7001);
-        Heartbeat beat =
+        Heartbeat heartbeat =
                 new Heartbeat(
                         new NodeId(node),
                         new NodeLocation("dc1", "r1"),
@@ -284,8 +284,8 @@ class BrokerIT {
                         0,
                         0);
         try (EventLog log =
-                new EventLog(BrokerLink.access(broker.kafka()), "it", EventLog.Limits.PROMPT)) {
-            log.append(Topics.HEARTBEATS, RecordKeys.ofText(node), beat).get();
+                new EventLog(BrokerLink.access(broker.kafka()), "it", EventLog.Limits.LOW_LATENCY)) {
+            log.append(Topics.HEARTBEATS, RecordKeys.ofText(node), heartbeat).get();
         }
     }
 
@@ -311,7 +311,7 @@ class BrokerIT {
                                         "default.value.serde",
                                         Serdes.ByteArraySerde.class,
                                         "state.dir",
-                                        folder.resolve("state").toString()));
+                                        directory.resolve("state").toString()));
         try (KafkaStreams streams = new KafkaStreams(builder.build(), properties)) {
             streams.start();
             await().atMost(Duration.ofSeconds(30))
@@ -320,11 +320,11 @@ class BrokerIT {
     }
 
     @Test
-    void itEndsWhenItsParentLetsGo() throws Exception {
+    void exitsCleanlyWhenParentRequestsStop() throws Exception {
         ChildProcess process = broker.process();
-        process.askToStop();
+        process.requestStop();
         await().atMost(Duration.ofSeconds(15)).until(() -> !process.isAlive());
         assertThat(process.exit().get()).isZero();
-        broker.startAgain();
+        broker.restart();
     }
 }

@@ -15,7 +15,7 @@ class RequestHistogramsTest {
     }
 
     @Test
-    void kafkaMakesHistogramsOfItsOwnForRareRequestsOnly() {
+    void kafkaCreatesHistogramsOnlyForRareRequests() {
         RequestHistograms.register();
         long ours = histogramCount();
 

@@ -5,13 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.events.log.EventLog;
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.events.object.ObjectCommand.NoteTime;
+import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.infra.config.ConfigLoader;
-import io.cyxcloud.infra.pki.ClusterAuthority;
-import io.cyxcloud.placement.query.KafkaLogEnds;
+import io.cyxcloud.infra.pki.CertificateAuthority;
+import io.cyxcloud.placement.query.KafkaEndOffsets;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
 import io.cyxcloud.shardstore.protocol.PeerRole;
 import java.io.IOException;
@@ -31,17 +31,17 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests against an external Kafka broker that requires TLS and a password.
  */
 class SecuredBrokerIT {
-    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String LOGIN =
             "org.apache.kafka.common.security.plain.PlainLoginModule required"
                     + " username=cyx password=secret user_cyx=secret;";
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     @Test
-    void everyEndThatIsToldHasWhatWasAppendedBefore() throws Exception {
+    void endOffsetIncludesAllEarlierAppends() throws Exception {
         TlsFiles tls =
-                ClusterAuthority.openOrCreate(folder.resolve("pki"), Clock.systemUTC())
+                CertificateAuthority.openOrCreate(directory.resolve("pki"), Clock.systemUTC())
                         .issue(new PeerIdentity(PeerRole.OPERATOR, "broker"), List.of());
         KafkaAccess kafka =
                 new KafkaAccess(
@@ -58,19 +58,19 @@ class SecuredBrokerIT {
                                 "ssl.truststore.location",
                                 tls.authority().toString()));
         // long enough that an unflushed record never arrives
-        var limits = new EventLog.Limits(600_000, 1 << 20, SOON, Duration.ofHours(1), true);
+        var limits = new EventLog.Limits(600_000, 1 << 20, TIMEOUT, Duration.ofHours(1), true);
         var topic = Topics.OBJECT_COMMANDS;
         Process broker = start(kafka, tls);
         try (Admin admin = Admin.create(kafka.with(Map.of()));
                 EventLog log = new EventLog(kafka, "it", limits);
-                KafkaLogEnds ends = new KafkaLogEnds(kafka)) {
+                KafkaEndOffsets ends = new KafkaEndOffsets(kafka)) {
             admin.createTopics(List.of(new NewTopic(topic.name(), 1, (short) 1))).all().get();
-            await().atMost(SOON).ignoreExceptions().until(() -> ends.end(topic, 0).get() == 0);
+            await().atMost(TIMEOUT).ignoreExceptions().until(() -> ends.endOffset(topic, 0).get() == 0);
 
             for (long count = 1; count <= 100; count++) {
-                var command = new NoteTime(new CommandId(UUID.randomUUID()));
-                assertThat(log.append(topic, 0, new byte[1], command)).succeedsWithin(SOON);
-                assertThat(ends.end(topic, 0)).succeedsWithin(SOON).isEqualTo(count);
+                var command = new IdleTick(new CommandId(UUID.randomUUID()));
+                assertThat(log.append(topic, 0, new byte[1], command)).succeedsWithin(TIMEOUT);
+                assertThat(ends.endOffset(topic, 0)).succeedsWithin(TIMEOUT).isEqualTo(count);
             }
         } finally {
             broker.destroyForcibly().waitFor();
@@ -78,11 +78,11 @@ class SecuredBrokerIT {
     }
 
     private Process start(KafkaAccess kafka, TlsFiles tls) throws IOException {
-        Path data = Files.createDirectory(folder.resolve("data"));
+        Path data = Files.createDirectory(directory.resolve("data"));
         BrokerServer.format(new ConfigLoader().load().broker(), data);
         Path keys =
                 Files.writeString(
-                        folder.resolve("keys.pem"),
+                        directory.resolve("keys.pem"),
                         Files.readString(tls.key()) + Files.readString(tls.certificate()));
         String settings =
                 """
@@ -116,9 +116,9 @@ class SecuredBrokerIT {
                         "-cp",
                         System.getProperty("java.class.path"),
                         "kafka.Kafka",
-                        Files.writeString(folder.resolve("server.properties"), settings).toString())
+                        Files.writeString(directory.resolve("server.properties"), settings).toString())
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("broker.log").toFile())
+                .redirectOutput(directory.resolve("broker.log").toFile())
                 .start();
     }
 }

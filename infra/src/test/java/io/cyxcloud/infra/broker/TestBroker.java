@@ -22,26 +22,26 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  * A broker in a separate process, with all topics created.
  */
 public final class TestBroker implements AutoCloseable {
-    private final Path folder;
+    private final Path directory;
     private final ConfigLoader settings;
     private ChildProcess process;
 
-    private TestBroker(Path folder, ConfigLoader settings) throws IOException {
-        this.folder = folder;
+    private TestBroker(Path directory, ConfigLoader settings) throws IOException {
+        this.directory = directory;
         this.settings = settings;
         this.process = launch();
     }
 
-    public static TestBroker start(Path folder) throws Exception {
+    public static TestBroker start(Path directory) throws Exception {
         ConfigLoader settings =
                 new ConfigLoader()
                         .set("broker.port", String.valueOf(freePort()), "test")
                         .set("broker.controllerPort", String.valueOf(freePort()), "test")
-                        .set("broker.dataDir", folder.resolve("broker").toString(), "test")
+                        .set("broker.dataDir", directory.resolve("broker").toString(), "test")
                         .set("kafka.replicationFactor", "1", "test");
         settings.set(
                 "kafka.bootstrapServers", "127.0.0.1:" + settings.load().broker().port(), "test");
-        TestBroker broker = new TestBroker(folder, settings);
+        TestBroker broker = new TestBroker(directory, settings);
         try (BrokerLink link = new BrokerLink(broker.kafka())) {
             link.awaitBroker();
             var _ = link.createTopics();
@@ -59,7 +59,7 @@ public final class TestBroker implements AutoCloseable {
     /**
  * Returns the same configuration with a wait limit of one second.
  */
-    public CyxConfig.Kafka impatient() {
+    public CyxConfig.Kafka kafkaWithShortWait() {
         return settings.copy().set("kafka.waitMax", "1s", "test").load().kafka();
     }
 
@@ -70,7 +70,7 @@ public final class TestBroker implements AutoCloseable {
     /**
  * Starts the broker again after it has exited.
  */
-    void startAgain() throws Exception {
+    void restart() throws Exception {
         process = launch();
         try (BrokerLink link = new BrokerLink(kafka())) {
             link.awaitTopics();
@@ -105,14 +105,14 @@ public final class TestBroker implements AutoCloseable {
     }
 
     private ChildProcess launch() throws IOException {
-        Path file = Files.writeString(folder.resolve("broker.yaml"), settings.toYaml());
+        Path file = Files.writeString(directory.resolve("broker.yaml"), settings.toYaml());
         return ChildProcess.start(
                 new ChildProcess.Spec(
                         "broker",
                         List.of("-Xmx400m", "-XX:TieredStopAtLevel=1"),
                         List.of("broker", "--config", file.toString()),
-                        folder.resolve("broker.log"),
-                        folder.resolve("broker.pid")));
+                        directory.resolve("broker.log"),
+                        directory.resolve("broker.pid")));
     }
 
     static int freePort() throws IOException {

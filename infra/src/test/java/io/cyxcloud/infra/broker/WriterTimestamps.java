@@ -19,13 +19,13 @@ public final class WriterTimestamps implements AutoCloseable {
     public WriterTimestamps(KafkaAccess kafka, Topic<?> topic) {
         this.admin = Admin.create(kafka.with(Map.of()));
         this.topic = topic;
-        set(TopicDefinition.BY_WRITER);
+        set(TopicDefinition.CREATE_TIME);
     }
 
     @Override
     public void close() {
         try (admin) {
-            set(TopicDefinition.stampedBy(topic));
+            set(TopicDefinition.timestampType(topic));
         }
     }
 
@@ -33,8 +33,8 @@ public final class WriterTimestamps implements AutoCloseable {
  * A broker applies metadata changes in order, and reports a change just before applying it. The first change is therefore in effect once a second one is reported.
  */
     private void set(String type) {
-        alter(TopicDefinition.STAMPED_BY, type);
-        alter("file.delete.delay.ms", type.equals(TopicDefinition.BY_WRITER) ? "60001" : "60000");
+        alter(TopicDefinition.TIMESTAMP_TYPE, type);
+        alter("file.delete.delay.ms", type.equals(TopicDefinition.CREATE_TIME) ? "60001" : "60000");
     }
 
     private void alter(String name, String value) {

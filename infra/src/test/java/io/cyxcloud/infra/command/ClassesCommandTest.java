@@ -34,7 +34,7 @@ class ClassesCommandTest {
     }
 
     @Test
-    void eachClassSaysWhatItSurvivesAtTheWorst() {
+    void showsWorstCaseFaultTolerancePerClass() {
         assertThat(ClassesCommand.table(map(18, 6), StorageClass.ALL).lines())
                 .containsExactly(
                         "class     scheme       any nodes  any racks  any datacenters  most in a"
@@ -46,7 +46,7 @@ class ClassesCommandTest {
     }
 
     @Test
-    void aClassThatHasNoRoomSaysWhatItNeeds() {
+    void showsRequirementsOfClassThatDoesNotFit() {
         assertThat(ClassesCommand.table(map(14, 4), StorageClass.ALL).lines())
                 .contains(
                         "LOCAL     LRC(12,2,2)  refused: LOCAL needs 16 nodes: the 14 members can hold"
@@ -54,7 +54,7 @@ class ClassesCommandTest {
     }
 
     @Test
-    void programsReadTheSame() {
+    void printsSameDataAsJson() {
         assertThat(
                         EventJson.lines(ClassesCommand.ClassRow.of(map(18, 6), StorageClass.ALL))
                                 .lines())

@@ -26,7 +26,7 @@ class DigestReportTest {
     private static final PartitionDigest TWO = digest(1, "0000000000000002");
 
     @Test
-    void whatIsPrintedIsReadAgain() {
+    void jsonRoundTrips() {
         assertThat(DigestReport.parse(DigestReport.json(List.of(ONE, TWO))))
                 .containsExactly(ONE, TWO);
         assertThatThrownBy(() -> DigestReport.parse("{\"a\": 1}"))
@@ -37,7 +37,7 @@ class DigestReportTest {
     }
 
     @Test
-    void aStoreIsTheSumOfItsPartitions() {
+    void storeDigestIsSumOfPartitionDigests() {
         assertThat(DigestReport.table(List.of(ONE, TWO)))
                 .containsPattern("objects +2 +14 +1400 +" + "0000000000000101".repeat(4));
     }
@@ -54,10 +54,10 @@ class DigestReportTest {
     }
 
     @Test
-    void timesAreInstantsOrNumbers() {
-        assertThat(Moment.parseMs("1970-01-01T00:00:01Z")).isEqualTo(1_000);
-        assertThat(Moment.parseMs("1000")).isEqualTo(1_000);
-        assertThatThrownBy(() -> Moment.parseMs("yesterday")).hasMessageContaining("invalid time");
-        assertThatThrownBy(() -> Moment.parseMs("")).isInstanceOf(OperatorException.class);
+    void parsesInstantsAndEpochMillis() {
+        assertThat(TimestampArgument.parseMs("1970-01-01T00:00:01Z")).isEqualTo(1_000);
+        assertThat(TimestampArgument.parseMs("1000")).isEqualTo(1_000);
+        assertThatThrownBy(() -> TimestampArgument.parseMs("yesterday")).hasMessageContaining("invalid time");
+        assertThatThrownBy(() -> TimestampArgument.parseMs("")).isInstanceOf(OperatorException.class);
     }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 class InitCommandTest {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private final StringWriter printed = new StringWriter();
 
     private int run(String... processes) {
@@ -27,14 +27,14 @@ class InitCommandTest {
         String[] arguments = new String[3 + processes.length];
         arguments[0] = "init";
         arguments[1] = "--dir";
-        arguments[2] = folder.resolve("secrets").toString();
+        arguments[2] = directory.resolve("secrets").toString();
         System.arraycopy(processes, 0, arguments, 3, processes.length);
         return line.execute(arguments);
     }
 
     private Map<String, String> files() throws IOException {
         Map<String, String> files = new TreeMap<>();
-        Path secrets = folder.resolve("secrets");
+        Path secrets = directory.resolve("secrets");
         try (var paths = Files.walk(secrets)) {
             for (Path path : paths.filter(Files::isRegularFile).toList()) {
                 files.put(secrets.relativize(path).toString(), Files.readString(path));
@@ -44,7 +44,7 @@ class InitCommandTest {
     }
 
     @Test
-    void makesWhatProcessesNeedAndAddsToItLater() throws IOException {
+    void generatesSecretsAndKeepsThemOnRerun() throws IOException {
         assertThat(run("node:node-1", "gateway:gateway-1")).as(printed.toString()).isZero();
         var first = files();
         assertThat(first.keySet())
@@ -56,8 +56,8 @@ class InitCommandTest {
                         "pki/node-node-1.crt",
                         "pki/node-node-1.key",
                         "pki/gateway-gateway-1.key");
-        RootCredentials.read(folder.resolve("secrets/credentials"));
-        FileKeyProvider.open(folder.resolve("secrets/keys/master.key"));
+        RootCredentials.read(directory.resolve("secrets/credentials"));
+        FileKeyProvider.open(directory.resolve("secrets/keys/master.key"));
 
         assertThat(run("node:node-1", "node:node-2")).as(printed.toString()).isZero();
         assertThat(files()).containsKey("pki/node-node-2.crt");
@@ -67,7 +67,7 @@ class InitCommandTest {
     }
 
     @Test
-    void tellsProgramsWhatIsWhere() {
+    void printsFilePathsAsJson() {
         assertThat(run("--json", "node:node-1", "gateway:gateway-1")).isZero();
         assertThat(printed.toString().lines())
                 .hasSize(2)
@@ -77,7 +77,7 @@ class InitCommandTest {
     }
 
     @Test
-    void saysWhatAProcessIsCalled() {
+    void rejectsInvalidProcessIdentity() {
         assertThat(run("janitor:node-1")).isEqualTo(2);
         assertThat(printed.toString()).contains("'janitor' is not a role");
         assertThat(run("node-1")).isEqualTo(2);

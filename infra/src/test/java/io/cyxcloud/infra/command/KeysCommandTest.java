@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 class KeysCommandTest {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private final StringWriter errors = new StringWriter();
 
     private int run(String... arguments) {
@@ -29,14 +29,14 @@ class KeysCommandTest {
     }
 
     private Path secret(String name, String text) throws IOException {
-        Path file = Files.writeString(folder.resolve(name), text);
+        Path file = Files.writeString(directory.resolve(name), text);
         return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
     }
 
     @Test
-    void whatWasWrappedOpensBeforeAndAfterTheLock() throws IOException {
-        Path file = folder.resolve("master.key");
-        WrappedKey wrapped = FileKeyProvider.open(file).wrap(DataKey.fresh());
+    void wrappedKeySurvivesLockAndUnlock() throws IOException {
+        Path file = directory.resolve("master.key");
+        WrappedKey wrapped = FileKeyProvider.open(file).wrap(DataKey.generate());
         Path passphrase = secret("passphrase", "a passphrase of some length\n");
         String[] lock = {
             "keys", "lock", "--key-file", file.toString(), "--passphrase", passphrase.toString()
@@ -56,8 +56,8 @@ class KeysCommandTest {
  * Deletes the key file and recovers it from three shares.
  */
     @Test
-    void aLostFileComesBackFromSharesWithAllItsKeys() throws IOException {
-        String file = folder.resolve("master.key").toString();
+    void recoversAllKeysFromShares() throws IOException {
+        String file = directory.resolve("master.key").toString();
         FileKeyProvider.open(Path.of(file));
         String passphrase = secret("passphrase", "a passphrase of some length").toString();
         assertThat(run("keys", "lock", "--key-file", file, "--passphrase", passphrase)).isZero();
@@ -66,9 +66,9 @@ class KeysCommandTest {
         assertThat(run(keys("rotate", opened))).isZero();
         assertThat(run(keys("rotate", opened, "tenant", "--after", "1h"))).isZero();
         FileKeyProvider before = FileKeyProvider.open(Path.of(file), Path.of(passphrase));
-        WrappedKey own = before.wrap(DataKey.fresh());
-        WrappedKey named = before.named("tenant", "").wrap(DataKey.fresh());
-        Path shares = folder.resolve("shares");
+        WrappedKey own = before.wrap(DataKey.generate());
+        WrappedKey named = before.named("tenant", "").wrap(DataKey.generate());
+        Path shares = directory.resolve("shares");
         assertThat(run(keys("escrow", opened, "--to", shares.toString())))
                 .as(errors.toString())
                 .isZero();
@@ -101,8 +101,8 @@ class KeysCommandTest {
     }
 
     @Test
-    void aWrongPassphraseOrAMissingFileIsOneClearLine() throws IOException {
-        Path file = folder.resolve("master.key");
+    void reportsWrongPassphraseOrMissingFileInOneLine() throws IOException {
+        Path file = directory.resolve("master.key");
         Path passphrase = secret("passphrase", "a passphrase of some length");
         assertThat(
                         run(

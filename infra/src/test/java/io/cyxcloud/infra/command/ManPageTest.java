@@ -16,13 +16,13 @@ import picocli.CommandLine;
 
 class ManPageTest {
     @Test
-    void everyCommandHasAPage(@TempDir Path folder) throws Exception {
-        assertThat(run("manual", folder.toString())).isEmpty();
-        assertThat(folder.resolve("cyxcloud.1")).exists();
-        assertThat(folder.resolve("cyxcloud-keys-rotate.1"))
+    void everyCommandHasAPage(@TempDir Path directory) throws Exception {
+        assertThat(run("manual", directory.toString())).isEmpty();
+        assertThat(directory.resolve("cyxcloud.1")).exists();
+        assertThat(directory.resolve("cyxcloud-keys-rotate.1"))
                 .content()
                 .contains(".SH SYNOPSIS", "\\-\\-key\\-file=FILE");
-        try (Stream<Path> pages = Files.list(folder)) {
+        try (Stream<Path> pages = Files.list(directory)) {
             for (Path page : pages.toList()) {
                 assertThat(page).content().contains(".SH NAME").doesNotContain("${");
             }
@@ -30,8 +30,8 @@ class ManPageTest {
     }
 
     @Test
-    void aShellCompletesCommands(@TempDir Path folder) throws IOException, InterruptedException {
-        Path script = Files.writeString(folder.resolve("completion"), run("completion"));
+    void aShellCompletesCommands(@TempDir Path directory) throws IOException, InterruptedException {
+        Path script = Files.writeString(directory.resolve("completion"), run("completion"));
         Process bash =
                 new ProcessBuilder(
                                 "bash",

@@ -3,15 +3,15 @@ package io.cyxcloud.infra.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cyxcloud.events.node.MembershipCommand.NoteHoldings;
+import io.cyxcloud.events.node.MembershipCommand.ReportDrainProgress;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.NodeLocation;
-import io.cyxcloud.events.value.NodeOrder;
-import io.cyxcloud.events.value.OrderKind;
+import io.cyxcloud.events.value.AdminState;
+import io.cyxcloud.events.value.AdminStateKind;
 import io.cyxcloud.infra.OperatorException;
 import io.cyxcloud.infra.status.EventJson;
 import java.util.List;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class NodeCommandTest {
     private static final long MIB = 1 << 20;
 
-    private static NodeInfo node(String id, NodeHealth health, @Nullable NodeOrder order) {
+    private static NodeInfo node(String id, NodeHealth health, @Nullable AdminState order) {
         return new NodeInfo(
                 new NodeId(id),
                 new NodeLocation("dc1", "r1"),
@@ -31,12 +31,12 @@ class NodeCommandTest {
                 order);
     }
 
-    private static NoteHoldings count(int partition, long shards) {
-        return new NoteHoldings(new NodeId("n1"), partition, 7, shards, shards * MIB, 0);
+    private static ReportDrainProgress count(int partition, long shards) {
+        return new ReportDrainProgress(new NodeId("n1"), partition, 7, shards, shards * MIB, 0);
     }
 
     @Test
-    void membersHaveALineEachAndRemovedNodesNone() {
+    void listsMembersButNotRemovedNodes() {
         ClusterMap map =
                 new ClusterMap(
                         9,
@@ -45,12 +45,12 @@ class NodeCommandTest {
                                 node(
                                         "n2",
                                         NodeHealth.MAINTENANCE,
-                                        new NodeOrder(
-                                                OrderKind.MAINTENANCE, 8, 1, 1_700_000_000_123L)),
+                                        new AdminState(
+                                                AdminStateKind.MAINTENANCE, 8, 1, 1_700_000_000_123L)),
                                 node(
                                         "n3",
                                         NodeHealth.OFFLINE,
-                                        new NodeOrder(OrderKind.REMOVED, 9, 1, 0))));
+                                        new AdminState(AdminStateKind.REMOVED, 9, 1, 0))));
         List<String> lines = NodeReport.table(NodeReport.members(map)).lines().toList();
         assertThat(lines).hasSize(3);
         assertThat(lines.get(1)).matches("n1 +healthy +dc1/r1 +10.0.0.1:7101 +5.0 GiB");
@@ -63,23 +63,23 @@ class NodeCommandTest {
     }
 
     @Test
-    void aDrainsProgressIsThatOfAllPartitions() {
+    void drainProgressSumsAllPartitions() {
         DrainProgress progress = new DrainProgress(2);
-        progress.note(count(0, 30), 1_000);
+        progress.update(count(0, 30), 1_000);
         assertThat(progress.line()).isEqualTo("counting shards (1 of 2 partitions)");
-        progress.note(count(1, 70), 2_000);
+        progress.update(count(1, 70), 2_000);
         assertThat(progress.line())
                 .isEqualTo("100 shards, 100.0 MiB left, 0.0 MiB/s, time unknown");
-        progress.note(count(1, 50), 12_000);
+        progress.update(count(1, 50), 12_000);
         assertThat(progress.bytesPerSecond()).isEqualTo(2 * MIB);
         assertThat(progress.line()).isEqualTo("80 shards, 80.0 MiB left, 2.0 MiB/s, 40 s to go");
-        progress.note(count(0, 0), 13_000);
-        progress.note(count(1, 0), 14_000);
+        progress.update(count(0, 0), 13_000);
+        progress.update(count(1, 0), 14_000);
         assertThat(progress.line()).isEqualTo("all shards are copied; going offline");
     }
 
     @Test
-    void aTimeOfMaintenanceIsBounded() {
+    void maintenanceWindowIsBounded() {
         assertThat(NodeOptions.maintenanceMs("30m")).isEqualTo(1_800_000);
         assertThatThrownBy(() -> NodeOptions.maintenanceMs("8d"))
                 .isInstanceOf(OperatorException.class)

@@ -10,8 +10,8 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.repair.core.balance.ClusterBalance;
-import io.cyxcloud.repair.core.pace.ForegroundPace;
-import io.cyxcloud.repair.core.pace.PaceLimits;
+import io.cyxcloud.repair.core.pace.ReadLatencyThrottler;
+import io.cyxcloud.repair.core.pace.ThrottleLimits;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -27,17 +27,17 @@ class RebalanceCommandTest {
     }
 
     @Test
-    void theStatusSaysHowFarRepairMakesWay() {
-        ForegroundPace pace = new ForegroundPace(PaceLimits.DEFAULT);
-        assertThat(RebalanceCommand.report(pace)).contains("100 %", "no gateway reads");
+    void statusShowsRepairThrottle() {
+        ReadLatencyThrottler throttle = new ReadLatencyThrottler(ThrottleLimits.DEFAULT);
+        assertThat(RebalanceCommand.report(throttle)).contains("100 %", "no gateway reads");
         for (int second = 1; second <= 120; second++) {
-            pace.heard(beat(second < 90 ? 2_000 : 9_000), 1_000L * second);
+            throttle.onHeartbeat(heartbeat(second < 90 ? 2_000 : 9_000), 1_000L * second);
         }
-        assertThat(RebalanceCommand.report(pace))
+        assertThat(RebalanceCommand.report(throttle))
                 .contains("use 13 % of", "at a node, baseline 2.0 ms");
     }
 
-    private static Heartbeat beat(long gatewayReadP99Us) {
+    private static Heartbeat heartbeat(long gatewayReadP99Us) {
         return new Heartbeat(
                 new NodeId("n1"),
                 new NodeLocation("dc1", "r1"),
@@ -63,7 +63,7 @@ class RebalanceCommandTest {
     }
 
     @Test
-    void theStatusSaysHowFullTheNodesAreThatTakeShards() {
+    void statusShowsUtilizationOfWritableNodes() {
         ClusterMap map =
                 new ClusterMap(
                         1,
@@ -84,7 +84,7 @@ class RebalanceCommandTest {
                 .containsPattern("n2 +10.0 % +-10.0")
                 .doesNotContain("n3");
         assertThat(RebalanceCommand.report(false, balance)).contains("is active");
-        assertThat(RebalanceCommand.json(true, balance, new ForegroundPace(PaceLimits.of(0.1))))
+        assertThat(RebalanceCommand.json(true, balance, new ReadLatencyThrottler(ThrottleLimits.of(0.1))))
                 .contains("\"paused\":true", "\"usedShares\":{\"n1\":0.3,\"n2\":0.1}");
     }
 }

@@ -3,9 +3,9 @@ package io.cyxcloud.infra.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.query.ListedObject;
-import io.cyxcloud.placement.client.BucketRewind.Outcome;
-import io.cyxcloud.placement.client.BucketRewind.Step;
-import io.cyxcloud.placement.core.rewind.Change;
+import io.cyxcloud.placement.client.PointInTimeRestore.Outcome;
+import io.cyxcloud.placement.client.PointInTimeRestore.Step;
+import io.cyxcloud.placement.core.rewind.KeyChange;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  */
 class RewindReportTest {
     @Test
-    void aKeyCannotPretendToBeAnotherLine() {
+    void escapesControlCharactersInKeys() {
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text, true);
         RewindReport report = new RewindReport(out, out, false, () -> 0);
@@ -26,10 +26,10 @@ class RewindReportTest {
                 .containsExactly(
                         "delete a\\u000arestore b\\\\\\u001b[2J é",
                         "NOT delete a\\u000arestore b\\\\\\u001b[2J é: why");
-        assertThat(report.isWhole()).isFalse();
+        assertThat(report.isComplete()).isFalse();
     }
 
-    private static Change added(String key) {
-        return new Change.Added(new ListedObject(key, 1, "etag", 1, "STANDARD"));
+    private static KeyChange added(String key) {
+        return new KeyChange.Added(new ListedObject(key, 1, "etag", 1, "STANDARD"));
     }
 }

@@ -19,8 +19,8 @@ class SimulateCommandTest {
     private final StringWriter err = new StringWriter();
 
     @Test
-    void saysHowLongThingsTookAndHowDurableItIs(@TempDir Path folder) throws IOException {
-        Path plot = folder.resolve("redundancy.svg");
+    void reportsTimingsAndDurability(@TempDir Path directory) throws IOException {
+        Path plot = directory.resolve("redundancy.svg");
         assertThat(
                         run(
                                 "simulate",
@@ -38,7 +38,7 @@ class SimulateCommandTest {
     }
 
     @Test
-    void theSameOptionsPrintTheSame() throws IOException {
+    void outputIsDeterministic() throws IOException {
         String[] options = {
             "simulate", "--years=0.005", "--nodes=30", "--chunks=300", "--afr=60", "--json"
         };
@@ -53,7 +53,7 @@ class SimulateCommandTest {
     }
 
     @Test
-    void whatCannotBePlacedIsSaid() {
+    void reportsImpossiblePlacementAndUnknownClass() {
         assertThat(run("simulate", "--nodes=10", "--datacenters=2")).isEqualTo(1);
         assertThat(err.toString()).contains("STANDARD needs 14 nodes");
         assertThat(run("simulate", "--class=GOLD")).isEqualTo(1);

@@ -10,7 +10,7 @@ import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.infra.status.core.ClusterStatus;
 import io.cyxcloud.infra.status.core.NodeStatus;
-import io.cyxcloud.infra.status.core.Rates;
+import io.cyxcloud.infra.status.core.LogRates;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -39,7 +39,7 @@ class StatusReportTest {
                         List.of(),
                         0,
                         0,
-                        new Rates(0, 0),
+                        new LogRates(0, 0),
                         List.of());
         assertThat(StatusReport.text(status)).contains("and 3 more that are not healthy");
     }

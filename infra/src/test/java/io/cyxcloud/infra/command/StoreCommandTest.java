@@ -24,8 +24,8 @@ import picocli.CommandLine;
 final class StoreCommandTest {
     private static final int COUNT = 12;
 
-    @TempDir Path folder;
-    private final StringWriter said = new StringWriter();
+    @TempDir Path directory;
+    private final StringWriter output = new StringWriter();
 
     private static ShardId shard(int number) {
         return new ShardId(new ChunkId(new StreamId(new UUID(3, 4)), number), 1);
@@ -39,7 +39,7 @@ final class StoreCommandTest {
 
     @BeforeEach
     void store() {
-        try (ShardEngine engine = ShardEngine.open(folder, EngineConfig.ofCapacity(1L << 40))) {
+        try (ShardEngine engine = ShardEngine.open(directory, EngineConfig.ofCapacity(1L << 40))) {
             for (int number = 0; number < COUNT; number++) {
                 byte[] bytes = bytes(number);
                 engine.put(shard(number), Unpooled.copiedBuffer(bytes), Blake3.hash(bytes)).join();
@@ -53,68 +53,68 @@ final class StoreCommandTest {
 
     private int run(String... arguments) {
         CommandLine line = CyxCloud.commandLine();
-        line.setOut(new PrintWriter(said));
-        line.setErr(new PrintWriter(said));
+        line.setOut(new PrintWriter(output));
+        line.setErr(new PrintWriter(output));
         return line.execute(arguments);
     }
 
     private Path segment() {
-        return folder.resolve("segments").resolve("segment-0000000000.seg");
+        return directory.resolve("segments").resolve("segment-0000000000.seg");
     }
 
     @Test
-    void aSoundFolderIsSound() {
-        assertThat(run("store", "check", folder.toString())).as(said.toString()).isZero();
-        assertThat(said.toString()).isEqualTo(folder + " is intact" + System.lineSeparator());
+    void checkPassesOnIntactStore() {
+        assertThat(run("store", "check", directory.toString())).as(output.toString()).isZero();
+        assertThat(output.toString()).isEqualTo(directory + " is intact" + System.lineSeparator());
     }
 
     @Test
-    void damageIsFound() throws IOException {
+    void checkDetectsCorruption() throws IOException {
         byte[] segment = Files.readAllBytes(segment());
         segment[8_192 + 3_000] ^= 1; // payload of shard 1
         segment[2 * 8_192 + 20] ^= 1; // header of shard 2
         Files.write(segment(), segment);
 
-        assertThat(run("store", "check", folder.toString())).isEqualTo(1);
+        assertThat(run("store", "check", directory.toString())).isEqualTo(1);
 
-        assertThat(said.toString())
+        assertThat(output.toString())
                 .contains(shard(1) + ": CORRUPT")
                 .contains(shard(2) + ": indexed at 0:16384 but not in any segment")
                 .contains("2 problems found");
     }
 
     @Test
-    void aMissingSegmentIsFound() throws IOException {
+    void checkDetectsMissingSegment() throws IOException {
         Files.delete(segment());
 
-        assertThat(run("store", "check", folder.toString())).isEqualTo(1);
-        assertThat(said.toString()).contains("is beyond the end of the segments");
+        assertThat(run("store", "check", directory.toString())).isEqualTo(1);
+        assertThat(output.toString()).contains("is beyond the end of the segments");
     }
 
     @Test
-    void countsAndShows() throws IOException {
-        assertThat(run("store", "stats", folder.toString())).isZero();
-        assertThat(said.toString())
+    void printsStatsAndDumpsShard() throws IOException {
+        assertThat(run("store", "stats", directory.toString())).isZero();
+        assertThat(output.toString())
                 .contains("shards         " + (COUNT - 1))
                 .contains("payload bytes  " + (COUNT - 1) * 5_000);
 
-        Path file = folder.resolve("out");
-        assertThat(run("store", "dump", folder + "", shard(7) + "", "--to", file + "")).isZero();
-        assertThat(said.toString()).contains("location 0:57344").contains("verdict  intact");
+        Path file = directory.resolve("out");
+        assertThat(run("store", "dump", directory + "", shard(7) + "", "--to", file + "")).isZero();
+        assertThat(output.toString()).contains("location 0:57344").contains("verdict  intact");
         assertThat(Files.readAllBytes(file)).isEqualTo(bytes(7));
 
-        assertThat(run("store", "dump", folder + "", shard(3) + "")).isEqualTo(1);
-        assertThat(said.toString()).contains(shard(3) + " is not in " + folder);
+        assertThat(run("store", "dump", directory + "", shard(3) + "")).isEqualTo(1);
+        assertThat(output.toString()).contains(shard(3) + " is not in " + directory);
     }
 
     @Test
-    void refusesAFolderInUse() {
-        try (ShardEngine engine = ShardEngine.open(folder, EngineConfig.ofCapacity(1L << 40))) {
-            assertThat(run("store", "check", folder.toString())).isEqualTo(1);
-            assertThat(said.toString()).contains("is in use by another storage node");
+    void rejectsDirectoryInUse() {
+        try (ShardEngine engine = ShardEngine.open(directory, EngineConfig.ofCapacity(1L << 40))) {
+            assertThat(run("store", "check", directory.toString())).isEqualTo(1);
+            assertThat(output.toString()).contains("is in use by another storage node");
             assertThat(engine.usedBytes()).isPositive();
         }
-        assertThat(run("store", "check", folder.resolve("nothing") + "")).isEqualTo(1);
-        assertThat(said.toString()).contains("holds no segments");
+        assertThat(run("store", "check", directory.resolve("nothing") + "")).isEqualTo(1);
+        assertThat(output.toString()).contains("holds no segments");
     }
 }

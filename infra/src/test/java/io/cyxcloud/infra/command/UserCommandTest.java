@@ -43,7 +43,7 @@ class UserCommandTest {
     }
 
     @Test
-    void tablesHaveALineEach() {
+    void printsOneLinePerUserAndKey() {
         assertThat(UserReport.users(List.of(ALICE)).lines().toList())
                 .hasSize(2)
                 .last()
@@ -57,7 +57,7 @@ class UserCommandTest {
     }
 
     @Test
-    void policiesAndGroupsHaveALineEach() {
+    void printsOneLinePerPolicyAndGroup() {
         EntityRow staff = EntityRow.of(Entity.group("staff"), "ab".repeat(32), "", "", 1);
         EntityRow alice =
                 EntityRow.of(Entity.user("alice"), "ab".repeat(32), "", "", 1)
@@ -80,7 +80,7 @@ class UserCommandTest {
     }
 
     @Test
-    void jsonHasAnObjectALine() {
+    void printsOneJsonObjectPerLine() {
         assertThat(EventJson.lines(List.of(ALICE, ALICE)).lines().toList())
                 .hasSize(2)
                 .first()
@@ -91,7 +91,7 @@ class UserCommandTest {
     }
 
     @Test
-    void everyRejectionIsOneLineThatSaysWhatToDo() {
+    void explainsEveryRejectionInOneLine() {
         for (IdentityRejection reason : IdentityRejection.values()) {
             assertThat(UserReport.explain(new IdentityRejected(reason, "alice has 2 keys")))
                     .startsWith("alice has 2 keys")
@@ -100,18 +100,18 @@ class UserCommandTest {
     }
 
     @Test
-    void aPairIsDrawnShownAndOtherwiseKeepsItsSecret() {
-        AccessKeyPair pair = AccessKeyPair.draw();
+    void keyPairRevealsSecretOnlyInCredentialsOutput() {
+        AccessKeyPair pair = AccessKeyPair.generate();
         assertThat(pair.accessKey()).matches("[A-Z2-7]{20}");
         assertThat(pair.secret()).matches("[A-Za-z0-9]{40}");
-        assertThat(pair).isNotEqualTo(AccessKeyPair.draw());
+        assertThat(pair).isNotEqualTo(AccessKeyPair.generate());
         assertThat(pair.toString()).contains(pair.accessKey()).doesNotContain(pair.secret());
-        assertThat(UserReport.shown(pair)).contains(pair.accessKey()).contains(pair.secret());
-        assertThat(UserReport.shownAsJson(pair)).contains("\"" + pair.secret() + "\"");
+        assertThat(UserReport.credentials(pair)).contains(pair.accessKey()).contains(pair.secret());
+        assertThat(UserReport.credentialsJson(pair)).contains("\"" + pair.secret() + "\"");
     }
 
     @Test
-    void everyCommandNeedsItsSubject() {
+    void everyCommandRequiresItsArguments() {
         for (String[] command :
                 new String[][] {
                     {"user", "create"},

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigLoaderTest {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     @Test
     void everyDefaultIsValid() {
@@ -27,7 +27,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void everyKeyIsDocumentedAndHasAVariableOfItsOwn() {
+    void everyKeyHasDocAndUniqueVariable() {
         List<ConfigKey> keys = ConfigKey.of(CyxConfig.class);
         assertThat(keys).hasSizeGreaterThan(25).allMatch(key -> !key.doc().isBlank());
         assertThat(keys.stream().map(ConfigKey::environmentVariable)).doesNotHaveDuplicates();
@@ -62,7 +62,7 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void mapsAndWhatIsWrittenReadBack() throws IOException {
+    void mapsRoundTripThroughYaml() throws IOException {
         ConfigLoader loader =
                 new ConfigLoader()
                         .file(file("kafka:\n  properties:\n    security.protocol: SSL\n"))
@@ -90,7 +90,7 @@ class ConfigLoaderTest {
                 "gateway: [             | line 1",
                 "just text              | expected sections"
             })
-    void whatIsNotUnderstoodIsRefusedWithItsPath(String yaml, String message) {
+    void rejectsInvalidInputWithKeyPath(String yaml, String message) {
         assertThatThrownBy(() -> new ConfigLoader().file(file(yaml + "\n")).load())
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(message)
@@ -98,14 +98,14 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void aKeyTwiceIsRefused() {
+    void rejectsDuplicateKey() {
         assertThatThrownBy(() -> new ConfigLoader().file(file("node:\n  id: a\n  id: b\n")).load())
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("uplicate");
     }
 
     @Test
-    void theOriginOfABadValueIsNamed() {
+    void errorNamesOriginOfBadValue() {
         assertThatThrownBy(() ->
                         new ConfigLoader().environment(Map.of("CYXCLOUD_GATEWAY_PORT", "x")).load())
                 .hasMessageContaining("(environment variable CYXCLOUD_GATEWAY_PORT)");
@@ -117,8 +117,8 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void aMissingFileIsNamed() {
-        assertThatThrownBy(() -> new ConfigLoader().file(folder.resolve("none.yaml")))
+    void errorNamesMissingFile() {
+        assertThatThrownBy(() -> new ConfigLoader().file(directory.resolve("none.yaml")))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("none.yaml cannot be read: no such file");
     }
@@ -135,12 +135,12 @@ class ConfigLoaderTest {
         "7B,7",
         "1TiB,1099511627776"
     })
-    void sizesAreRead(String text, long bytes) {
+    void parsesSizes(String text, long bytes) {
         assertThat(ByteSize.parse(text).bytes()).isEqualTo(bytes);
         assertThat(ByteSize.parse(ByteSize.parse(text).toString()).bytes()).isEqualTo(bytes);
     }
 
     private Path file(String yaml) throws IOException {
-        return Files.writeString(folder.resolve("cyx.yaml"), yaml);
+        return Files.writeString(directory.resolve("cyx.yaml"), yaml);
     }
 }

@@ -32,7 +32,7 @@ class EventJsonConverterTest {
     private static final Path EXAMPLE = Path.of("deploy", "analytics", "placements.properties");
 
     @Test
-    void placementsAreJson() throws Exception {
+    void convertsPlacementsToJson() throws Exception {
         Properties example = new Properties();
         try (var reader = Files.newBufferedReader(EXAMPLE)) {
             example.load(reader);
@@ -51,7 +51,7 @@ class EventJsonConverterTest {
         assertThat(topic).isEqualTo(Topics.PLACEMENTS.name());
         ShardId shard = new ShardId(new ChunkId(new StreamId(new UUID(1, 2)), 3), 4);
         byte[] record =
-                AvroCodec.ofEvents(PlacementEvent.class)
+                AvroCodec.forEvents(PlacementEvent.class)
                         .encode(new ShardRedirected(shard, new NodeId("a"), new NodeId("b"), 5));
 
         SchemaAndValue value = converter.toConnectData(topic, record);

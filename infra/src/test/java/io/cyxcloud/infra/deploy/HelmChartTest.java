@@ -29,13 +29,13 @@ class HelmChartTest {
     }
 
     @Test
-    void helmHasNothingToSay() {
+    void passesHelmLint() {
         LintResult result = new Helm(CHART).lint().strict().call();
         assertThat(result.isFailed()).as("%s", result.getMessages()).isFalse();
     }
 
     @Test
-    void everyObjectIsOneThatKubernetesKnows() throws IOException {
+    void manifestsMatchKubernetesSchemas() throws IOException {
         Manifests manifests = Manifests.parse(release().call());
         manifests.validate();
         assertThat(manifests.named("StatefulSet"))
@@ -61,7 +61,7 @@ class HelmChartTest {
     }
 
     @Test
-    void processesKnowEverySettingThatTheyGet() throws IOException {
+    void everyVariableIsAKnownSetting() throws IOException {
         Manifests manifests =
                 Manifests.parse(release().set("environment.CYXCLOUD_NET_TRANSPORT", "tcp").call());
         for (String set : manifests.named("StatefulSet")) {
@@ -77,7 +77,7 @@ class HelmChartTest {
     }
 
     @Test
-    void aKafkaOfOnesOwnTakesThePlaceOfTheBrokers() throws IOException {
+    void externalKafkaReplacesBrokers() throws IOException {
         assertThatThrownBy(() -> release().set("broker.replicas", 0).call())
                 .hasMessageContaining("kafka.bootstrapServers");
         Manifests manifests =
@@ -93,7 +93,7 @@ class HelmChartTest {
     }
 
     @Test
-    void everyRelayHasAnAddressOfItsOwn() throws IOException {
+    void everyRelayHasItsOwnService() throws IOException {
         assertThat(release().call()).doesNotContain("relay");
         Manifests manifests = Manifests.parse(release().set("relay.replicas", 2).call());
         manifests.validate();
@@ -107,7 +107,7 @@ class HelmChartTest {
     }
 
     @Test
-    void aWrongValueIsRefused() {
+    void rejectsInvalidValues() {
         assertThatThrownBy(() -> release().set("node.storage", "much").call())
                 .hasMessageContaining("storage");
         assertThatThrownBy(() -> release().set("gatewy.replicas", 3).call())
@@ -115,9 +115,9 @@ class HelmChartTest {
     }
 
     @Test
-    void everyPodFindsItsCertificateInTheSecretsThatTheScriptMakes(@TempDir Path folder)
+    void generatedSecretsContainEveryPodCertificate(@TempDir Path directory)
             throws Exception {
-        Manifests secrets = Manifests.parse(SecretsScript.run(folder, "cyx"));
+        Manifests secrets = Manifests.parse(SecretsScript.run(directory, "cyx"));
         secrets.validate();
         Manifests manifests = Manifests.parse(release().set("relay.replicas", 1).call());
         for (String set : manifests.named("StatefulSet")) {
@@ -136,7 +136,7 @@ class HelmChartTest {
                 assertThat(has).as(secret).containsAll(List.of(name + ".crt", name + ".key"));
             }
         }
-        assertThat(SecretsScript.mount(folder, secrets.get("Secret", "cyx-gateway"), "gateway"))
+        assertThat(SecretsScript.mount(directory, secrets.get("Secret", "cyx-gateway"), "gateway"))
                 .containsExactly(
                         "credentials",
                         "keys/master.key",

@@ -25,11 +25,11 @@ final class SecretsScript {
     /**
  * Runs the script and returns its standard output.
  */
-    static String run(Path folder, String... arguments) throws IOException, InterruptedException {
-        Path script = folder.resolve("deploy/helm/secrets");
+    static String run(Path directory, String... arguments) throws IOException, InterruptedException {
+        Path script = directory.resolve("deploy/helm/secrets");
         Files.createDirectories(script.getParent());
         Files.copy(Path.of("deploy/helm/secrets"), script);
-        Path launcher = folder.resolve("cyxcloud");
+        Path launcher = directory.resolve("cyxcloud");
         Files.writeString(
                 launcher,
                 """
@@ -40,22 +40,22 @@ final class SecretsScript {
                                 System.getProperty("java.home"),
                                 System.getProperty("java.class.path")));
         Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
-        return bash(folder, "", script, arguments);
+        return bash(directory, "", script, arguments);
     }
 
     /**
  * Runs the init container's script to unpack a Secret for the second pod of a role.
  * @return the unpacked files, each checked to be readable only by its owner
  */
-    static List<String> mount(Path folder, JsonNode secret, String role) throws Exception {
-        Path from = Files.createDirectories(folder.resolve("mounted"));
-        Path to = Files.createDirectories(folder.resolve("etc"));
+    static List<String> mount(Path directory, JsonNode secret, String role) throws Exception {
+        Path from = Files.createDirectories(directory.resolve("mounted"));
+        Path to = Files.createDirectories(directory.resolve("etc"));
         for (Map.Entry<String, JsonNode> file : secret.get("data").properties()) {
             Files.write(from.resolve(file.getKey()), file.getValue().binaryValue());
         }
         var _ =
                 bash(
-                        folder,
+                        directory,
                         "cyx-%s-1".formatted(role),
                         Path.of("deploy/container/secrets").toAbsolutePath(),
                         role,
@@ -80,22 +80,22 @@ final class SecretsScript {
         }
     }
 
-    private static String bash(Path folder, String host, Path script, String... arguments)
+    private static String bash(Path directory, String host, Path script, String... arguments)
             throws IOException, InterruptedException {
-        File printed = folder.resolve("printed").toFile();
-        File told = folder.resolve("told").toFile();
+        File stdout = directory.resolve("printed").toFile();
+        File stderr = directory.resolve("told").toFile();
         List<String> command = new ArrayList<>(List.of("bash", script.toString()));
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().put("HOSTNAME", host);
         builder.environment().put("RELAYS", "1");
         Process process =
-                builder.directory(folder.toFile())
-                        .redirectOutput(printed)
-                        .redirectError(told)
+                builder.directory(directory.toFile())
+                        .redirectOutput(stdout)
+                        .redirectError(stderr)
                         .start();
         assertThat(process.waitFor(60, TimeUnit.SECONDS)).as("the script exited").isTrue();
-        assertThat(process.exitValue()).as(Files.readString(told.toPath())).isZero();
-        return Files.readString(printed.toPath(), StandardCharsets.UTF_8);
+        assertThat(process.exitValue()).as(Files.readString(stderr.toPath())).isZero();
+        return Files.readString(stdout.toPath(), StandardCharsets.UTF_8);
     }
 }

@@ -20,56 +20,56 @@ class DevPortsTest {
 
     private static final DevPorts.Counts ONE_OF_EACH = new DevPorts.Counts(1, 1, 1, NODES);
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     @Test
-    void openPortsAreChosenOnceAndKept() {
-        DevPorts first = DevPorts.settle(allOpen(), folder, ONE_OF_EACH);
+    void unsetPortsAreChosenOnceAndSaved() {
+        DevPorts first = DevPorts.assign(allPortsUnset(), directory, ONE_OF_EACH);
         first.requireFree();
-        first.write(folder);
+        first.write(directory);
         assertThat(first.nodes()).hasSize(NODES).doesNotHaveDuplicates().doesNotContain(0);
-        assertThat(DevPorts.read(folder)).contains(first);
-        assertThat(DevPorts.settle(allOpen(), folder, ONE_OF_EACH)).isEqualTo(first);
+        assertThat(DevPorts.read(directory)).contains(first);
+        assertThat(DevPorts.assign(allPortsUnset(), directory, ONE_OF_EACH)).isEqualTo(first);
     }
 
     @Test
-    void aConfiguredPortWinsOverTheKeptOne() {
-        DevPorts.settle(allOpen(), folder, ONE_OF_EACH).write(folder);
+    void configuredPortOverridesSavedPort() {
+        DevPorts.assign(allPortsUnset(), directory, ONE_OF_EACH).write(directory);
         CyxConfig config =
                 new ConfigLoader().flags(List.of("gateway.port=1234", "broker.port=0")).load();
-        assertThat(DevPorts.settle(config, folder, ONE_OF_EACH).gateway()).isEqualTo(1234);
+        assertThat(DevPorts.assign(config, directory, ONE_OF_EACH).gateway()).isEqualTo(1234);
     }
 
     @Test
-    void instancesComeAndGoButBrokersStay() {
-        DevPorts one = DevPorts.settle(allOpen(), folder, ONE_OF_EACH);
-        one.write(folder);
-        DevPorts more = DevPorts.settle(allOpen(), folder, new DevPorts.Counts(2, 1, 3, NODES));
+    void instanceCountsMayChangeButBrokerCountMayNot() {
+        DevPorts one = DevPorts.assign(allPortsUnset(), directory, ONE_OF_EACH);
+        one.write(directory);
+        DevPorts more = DevPorts.assign(allPortsUnset(), directory, new DevPorts.Counts(2, 1, 3, NODES));
         assertThat(more.gateways()).hasSize(2).startsWith(one.gateway());
         assertThat(more.placements()).hasSize(3).doesNotHaveDuplicates();
         assertThatThrownBy(() ->
-                        DevPorts.settle(allOpen(), folder, new DevPorts.Counts(1, 3, 1, NODES)))
+                        DevPorts.assign(allPortsUnset(), directory, new DevPorts.Counts(1, 3, 1, NODES)))
                 .hasMessageContaining("dev.brokers cannot be 3");
     }
 
     @Test
-    void nodesMayBecomeMoreAndNotFewer() {
-        DevPorts.settle(allOpen(), folder, ONE_OF_EACH).write(folder);
+    void nodeCountMayOnlyGrow() {
+        DevPorts.assign(allPortsUnset(), directory, ONE_OF_EACH).write(directory);
         DevPorts.Counts sixteen = new DevPorts.Counts(1, 1, 1, 16);
-        DevPorts more = DevPorts.settle(allOpen(), folder, sixteen);
+        DevPorts more = DevPorts.assign(allPortsUnset(), directory, sixteen);
         assertThat(more.nodes()).hasSize(16).doesNotHaveDuplicates();
-        more.write(folder);
-        assertThat(DevPorts.settle(allOpen(), folder, sixteen)).isEqualTo(more);
-        assertThatThrownBy(() -> DevPorts.settle(allOpen(), folder, ONE_OF_EACH))
+        more.write(directory);
+        assertThat(DevPorts.assign(allPortsUnset(), directory, sixteen)).isEqualTo(more);
+        assertThatThrownBy(() -> DevPorts.assign(allPortsUnset(), directory, ONE_OF_EACH))
                 .hasMessageContaining("the data of 16 nodes: dev.nodes cannot be 14");
     }
 
     @Test
-    void aFileOfBeforeThereWereSeveralOfAKindIsRead() throws Exception {
+    void readsLegacySinglePortFormat() throws Exception {
         Files.writeString(
-                folder.resolve("dev.yaml"),
+                directory.resolve("dev.yaml"),
                 "ports: {gateway: 1, broker: 2, controller: 3, placement: 4, nodes: [5, 6]}");
-        assertThat(DevPorts.read(folder))
+        assertThat(DevPorts.read(directory))
                 .contains(
                         new DevPorts(
                                 List.of(1),
@@ -82,9 +82,9 @@ class DevPortsTest {
     }
 
     @Test
-    void aPortInUseIsRefusedByNumberAndKey() throws Exception {
+    void errorNamesBusyPortAndKey() throws Exception {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            DevPorts ports = DevPorts.settle(allOpen(), folder, ONE_OF_EACH);
+            DevPorts ports = DevPorts.assign(allPortsUnset(), directory, ONE_OF_EACH);
             DevPorts taken =
                     new DevPorts(
                             List.of(other.getLocalPort()),
@@ -102,48 +102,48 @@ class DevPortsTest {
     }
 
     @Test
-    void aConsolePortInUseGivesWayToAFreeOne() throws Exception {
+    void busyConsolePortFallsBackToFreePort() throws Exception {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            CyxConfig config = allOpen("console.port=" + other.getLocalPort());
-            DevPorts ports = DevPorts.settle(config, folder, ONE_OF_EACH);
+            CyxConfig config = allPortsUnset("console.port=" + other.getLocalPort());
+            DevPorts ports = DevPorts.assign(config, directory, ONE_OF_EACH);
             assertThat(ports.console()).isPositive().isNotEqualTo(other.getLocalPort());
-            ports.write(folder);
-            assertThat(DevPorts.settle(config, folder, ONE_OF_EACH)).isEqualTo(ports);
+            ports.write(directory);
+            assertThat(DevPorts.assign(config, directory, ONE_OF_EACH)).isEqualTo(ports);
         }
     }
 
     @Test
-    void onePortForTwoListenersIsRefused() {
+    void rejectsSamePortForTwoListeners() {
         CyxConfig config = new ConfigLoader().flags(List.of("gateway.port=9092")).load();
-        assertThatThrownBy(() -> DevPorts.settle(config, folder, ONE_OF_EACH))
+        assertThatThrownBy(() -> DevPorts.assign(config, directory, ONE_OF_EACH))
                 .hasMessageContaining("9092");
     }
 
     @Test
-    void aFolderHasOneHolder() throws Exception {
-        try (DevFolder held = DevFolder.open(folder.resolve("data"))) {
-            assertThatThrownBy(() -> DevFolder.open(held.root()))
+    void directoryLockIsExclusive() throws Exception {
+        try (DevDirectory held = DevDirectory.open(directory.resolve("data"))) {
+            assertThatThrownBy(() -> DevDirectory.open(held.root()))
                     .isInstanceOf(OperatorException.class)
                     .hasMessageContaining("is in use by another")
                     .hasMessageContaining("pid " + ProcessHandle.current().pid());
         }
-        DevFolder.open(folder.resolve("data")).close();
+        DevDirectory.open(directory.resolve("data")).close();
     }
 
     @Test
-    void aFileInThePlaceOfTheFolderIsOneClearLine() throws Exception {
-        Path file = Files.writeString(folder.resolve("data"), "x");
-        assertThatThrownBy(() -> DevFolder.open(file))
+    void rejectsFileAsDataDirectory() throws Exception {
+        Path file = Files.writeString(directory.resolve("data"), "x");
+        assertThatThrownBy(() -> DevDirectory.open(file))
                 .isInstanceOf(OperatorException.class)
                 .hasMessageContaining("exists but is not a directory");
-        assertThatThrownBy(() -> DevFolder.open(file.resolve("below")))
+        assertThatThrownBy(() -> DevDirectory.open(file.resolve("below")))
                 .isInstanceOf(OperatorException.class)
                 .hasMessageContaining("cannot be written");
     }
 
     @Test
-    void credentialsAreOfTheirSizesForTheOwnerOnlyAndReadBack() throws Exception {
-        Path file = folder.resolve("credentials");
+    void credentialsAreOwnerOnlyAndRoundTrip() throws Exception {
+        Path file = directory.resolve("credentials");
         RootCredentials made = RootCredentials.generate(file);
         assertThat(made.accessKey()).matches("[A-Z2-7]{20}");
         assertThat(made.secret()).matches("[A-Za-z0-9]{40}");
@@ -153,7 +153,7 @@ class DevPortsTest {
         assertThat(made.toString()).doesNotContain(made.secret());
     }
 
-    private static CyxConfig allOpen(String... more) {
+    private static CyxConfig allPortsUnset(String... more) {
         return new ConfigLoader()
                 .flags(
                         List.of(

@@ -20,38 +20,38 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ChecksTest {
-    private static final Path PLACE = Path.of("data");
+    private static final Path PATH = Path.of("data");
     private static final long GIB = 1L << 30;
     private static final String ALTER =
             "kafka-configs.sh --alter --topic cyx.object-events --add-config ";
 
     @Test
-    void disksAreFullBeforeTheyAreFull() {
-        assertThat(MachineChecks.disk(PLACE, 50 * GIB, 100 * GIB).grade()).isEqualTo(Grade.OK);
-        assertThat(MachineChecks.disk(PLACE, 9 * GIB, 100 * GIB).grade()).isEqualTo(Grade.WARNING);
-        assertThat(MachineChecks.disk(PLACE, GIB - 1, 5 * GIB).grade()).isEqualTo(Grade.PROBLEM);
+    void warnsBeforeDiskIsFull() {
+        assertThat(MachineChecks.disk(PATH, 50 * GIB, 100 * GIB).grade()).isEqualTo(Grade.OK);
+        assertThat(MachineChecks.disk(PATH, 9 * GIB, 100 * GIB).grade()).isEqualTo(Grade.WARNING);
+        assertThat(MachineChecks.disk(PATH, GIB - 1, 5 * GIB).grade()).isEqualTo(Grade.PROBLEM);
     }
 
     @Test
-    void certificatesAreToldOfBeforeTheyEnd() {
+    void warnsBeforeCertificateExpires() {
         Instant now = Instant.parse("2026-12-01T00:00:00Z");
-        assertThat(CertificateChecks.ending(PLACE, now.plusSeconds(1), now).grade())
+        assertThat(CertificateChecks.expiring(PATH, now.plusSeconds(1), now).grade())
                 .isEqualTo(Grade.WARNING);
-        assertThat(CertificateChecks.ending(PLACE, now.minusSeconds(1), now).grade())
+        assertThat(CertificateChecks.expiring(PATH, now.minusSeconds(1), now).grade())
                 .isEqualTo(Grade.PROBLEM);
     }
 
     @Test
-    void clocksAreComparedByWhatLiesOutsideOfTheQuestion() {
-        assertThat(BrokerChecks.apart(100, 150, 200)).isZero();
-        assertThat(BrokerChecks.apart(100, 90, 200)).isEqualTo(10);
-        assertThat(BrokerChecks.apart(100, 230, 200)).isEqualTo(30);
+    void clockSkewExcludesRoundTrip() {
+        assertThat(BrokerChecks.distanceOutside(100, 150, 200)).isZero();
+        assertThat(BrokerChecks.distanceOutside(100, 90, 200)).isEqualTo(10);
+        assertThat(BrokerChecks.distanceOutside(100, 230, 200)).isEqualTo(30);
         assertThat(BrokerChecks.clocks(30).grade()).isEqualTo(Grade.OK);
         assertThat(BrokerChecks.clocks(2_000).grade()).isEqualTo(Grade.WARNING);
     }
 
     @Test
-    void fewOpenFilesAreToldOf() {
+    void warnsAboutLowOpenFileLimit() {
         assertThat(MachineChecks.openFiles(1_024).advice()).contains("LimitNOFILE");
         assertThat(MachineChecks.openFiles(65_536).grade()).isEqualTo(Grade.OK);
     }
@@ -77,35 +77,35 @@ class ChecksTest {
         // a topic's inherited value is that of whichever broker describes it
         var topics = Map.of("__transaction_state", new ConfigEntry("flush.messages", "1"));
 
-        assertThat(DurabilityCheck.judge(topics, Map.of("1", syncs, "2", syncs)).grade())
+        assertThat(DurabilityCheck.evaluate(topics, Map.of("1", syncs, "2", syncs)).grade())
                 .isEqualTo(Grade.OK);
-        assertThat(DurabilityCheck.judge(topics, Map.of("1", never)).grade())
+        assertThat(DurabilityCheck.evaluate(topics, Map.of("1", never)).grade())
                 .isEqualTo(Grade.PROBLEM);
-        Diagnosis mixed = DurabilityCheck.judge(topics, Map.of("1", syncs, "2", never));
+        Diagnosis mixed = DurabilityCheck.evaluate(topics, Map.of("1", syncs, "2", never));
         assertThat(mixed.grade()).isEqualTo(Grade.WARNING);
         assertThat(mixed.finding()).contains("all brokers at once", "__transaction_state");
         assertThat(mixed.advice()).contains("log.flush.interval.messages=1 on broker 2,");
     }
 
     @Test
-    void replicasThatAreAwayAreToldOf() {
-        Node here = new Node(1, "here", 9092);
-        Node away = new Node(2, "away", 9092);
-        assertThat(replicas(here, List.of(here, away))).isEmpty();
-        assertThat(replicas(here, List.of(here))).containsExactly(Grade.WARNING);
+    void reportsOutOfSyncReplicas() {
+        Node first = new Node(1, "here", 9092);
+        Node second = new Node(2, "away", 9092);
+        assertThat(replicas(first, List.of(first, second))).isEmpty();
+        assertThat(replicas(first, List.of(first))).containsExactly(Grade.WARNING);
         assertThat(replicas(null, List.of())).containsExactly(Grade.PROBLEM);
     }
 
-    private static List<Grade> replicas(@Nullable Node leader, List<Node> inStep) {
+    private static List<Grade> replicas(@Nullable Node leader, List<Node> inSync) {
         List<Node> all = List.of(new Node(1, "here", 9092), new Node(2, "away", 9092));
-        var partition = new TopicPartitionInfo(0, leader, all, inStep);
+        var partition = new TopicPartitionInfo(0, leader, all, inSync);
         return TopicChecks.replicas(new TopicDescription("t", false, List.of(partition))).stream()
                 .map(Diagnosis::grade)
                 .toList();
     }
 
     @Test
-    void withoutABrokerThatIsAllThereIsToSay() throws Exception {
+    void unreachableBrokerIsTheOnlyDiagnosis() throws Exception {
         CyxConfig config =
                 new ConfigLoader().set("kafka.bootstrapServers", "127.0.0.1:1", "test").load();
         assertThat(new BrokerChecks(config.kafka()).run())

@@ -33,7 +33,7 @@ final class AuditScenario {
     static final String SETTING = "node.reconcileEvery=56s";
 
     private static final String NODE = "dc2-n2";
-    private static final Duration HEALED_MAX = Duration.ofSeconds(60);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
 
     private final TestCluster cluster;
     private final Path data;
@@ -52,37 +52,37 @@ final class AuditScenario {
     /**
  * Waits until a deep audit finds no differences.
  */
-    void awaitSound() {
+    void awaitCleanAudit() {
         Awaitility.await("no difference")
-                .atMost(HEALED_MAX)
+                .atMost(RECOVERY_TIMEOUT)
                 .until(() -> verify("--deep").isEmpty());
     }
 
-    void run(Objects objects) throws Exception {
-        String upload = objects.begunUpload("begun", 1 << 20);
+    void run(TestBucketClient objects) throws Exception {
+        String upload = objects.startUpload("begun", 1 << 20);
         assertThat(upload).isNotEmpty();
-        awaitSound();
+        awaitCleanAudit();
         cluster.roles().stop("repair");
         cluster.stopNode(NODE);
-        List<ShardId> there = shards();
-        assertThat(there).as("one shard of the object and one of the part").hasSize(2);
-        ShardId gone = there.get(0);
-        ShardId unacknowledged = there.get(1);
+        List<ShardId> stored = shards();
+        assertThat(stored).as("one shard of the object and one of the part").hasSize(2);
+        ShardId removed = stored.get(0);
+        ShardId unacknowledged = stored.get(1);
         ShardId stray = new ShardId(new ChunkId(new StreamId(UUID.randomUUID()), 0), 3);
-        tamper(gone, stray);
+        tamper(removed, stray);
         loseAcknowledgement(unacknowledged);
         cluster.startNode(NODE);
         cluster.awaitHealthy(14);
 
         assertThat(verify())
                 .containsExactlyInAnyOrder(
-                        "shard-absent " + gone + " on " + NODE,
+                        "shard-absent " + removed + " on " + NODE,
                         "shard-uncounted " + unacknowledged + " on " + NODE,
                         "incomplete " + unacknowledged.chunk(),
                         "shard-uncounted " + stray + " on " + NODE);
 
         cluster.roles().start("repair");
-        awaitSound();
+        awaitCleanAudit();
         assertThat(verify("--bucket", bucket)).isEmpty();
     }
 
@@ -97,20 +97,20 @@ final class AuditScenario {
     /**
  * Modifies the disk and marks the changes as already published.
  */
-    private void tamper(ShardId gone, ShardId stray) {
+    private void tamper(ShardId removed, ShardId stray) {
         byte[] bytes = {1, 2, 3};
         try (ShardEngine engine = engine()) {
-            engine.delete(gone).join();
+            engine.delete(removed).join();
             engine.put(stray, Unpooled.copiedBuffer(bytes), Blake3.hash(bytes)).join();
         }
         try (ShardEngine engine = engine()) {
-            engine.notePublished(engine.openedAt());
+            engine.markPublished(engine.openedAt());
         }
     }
 
     private ShardEngine engine() {
         return ShardEngine.open(
-                cluster.roles().nodeFolder(NODE), EngineConfig.ofCapacity(4L << 30));
+                cluster.roles().nodeDirectory(NODE), EngineConfig.ofCapacity(4L << 30));
     }
 
     /**
@@ -118,7 +118,7 @@ final class AuditScenario {
  */
     private void loseAcknowledgement(ShardId shard) {
         KafkaAccess access = KafkaAccess.of(cluster.roles().ports().bootstrapServers());
-        try (EventLog log = new EventLog(access, "test", EventLog.Limits.PROMPT)) {
+        try (EventLog log = new EventLog(access, "test", EventLog.Limits.LOW_LATENCY)) {
             log.append(
                             Topics.SHARD_EVENTS,
                             RecordKeys.ofStream(shard.chunk().stream()),
@@ -128,6 +128,6 @@ final class AuditScenario {
     }
 
     private List<String> verify(String... options) throws IOException {
-        return new AuditCommand(data).differences(options);
+        return new VerifyRunner(data).differences(options);
     }
 }

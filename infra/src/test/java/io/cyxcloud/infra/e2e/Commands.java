@@ -16,24 +16,24 @@ final class Commands {
     /**
  * Runs a command, asserts that it succeeds, and returns its output.
  */
-    static String said(String... arguments) {
-        return said(0, arguments);
+    static String output(String... arguments) {
+        return output(0, arguments);
     }
 
     /**
  * Runs a command, asserts its exit code, and returns its output.
  */
-    static String said(int exitCode, String... arguments) {
-        StringWriter said = new StringWriter();
-        assertThat(run(said, arguments)).as("%s", said).isEqualTo(exitCode);
-        return said.toString();
+    static String output(int exitCode, String... arguments) {
+        StringWriter output = new StringWriter();
+        assertThat(run(output, arguments)).as("%s", output).isEqualTo(exitCode);
+        return output.toString();
     }
 
     /** Returns the exit code. */
-    static int run(StringWriter said, String... arguments) {
+    static int run(StringWriter output, String... arguments) {
         CommandLine line = CyxCloud.commandLine();
-        line.setOut(new PrintWriter(said, true));
-        line.setErr(new PrintWriter(said, true));
+        line.setOut(new PrintWriter(output, true));
+        line.setErr(new PrintWriter(output, true));
         return line.execute(arguments);
     }
 }

@@ -21,22 +21,22 @@ import org.awaitility.Awaitility;
 final class ConnectScenario {
     private static final Path EXAMPLES = Path.of("deploy", "analytics");
     private static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
-    private static final Duration WRITTEN_MAX = Duration.ofSeconds(60);
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(60);
 
     private final String brokers;
-    private final Path folder;
+    private final Path directory;
 
     /**
  * Creates the scenario for a log that already has placements.
- * @param folder a new directory
+ * @param directory a new directory
  */
-    ConnectScenario(String brokers, Path folder) throws IOException {
+    ConnectScenario(String brokers, Path directory) throws IOException {
         this.brokers = brokers;
-        this.folder = Files.createDirectories(folder);
+        this.directory = Files.createDirectories(directory);
     }
 
     void run() throws IOException {
-        Path written = folder.resolve("placements.json");
+        Path written = directory.resolve("placements.json");
         Process worker =
                 start(
                         example(
@@ -47,18 +47,18 @@ final class ConnectScenario {
                                         "plugin.path",
                                         plugins().toString(),
                                         "offset.storage.file.filename",
-                                        folder.resolve("offsets").toString(),
+                                        directory.resolve("offsets").toString(),
                                         "listeners",
                                         "http://127.0.0.1:0")),
                         example("placements.properties", Map.of("file", written.toString())));
         try {
             Awaitility.await()
-                    .atMost(WRITTEN_MAX)
+                    .atMost(WRITE_TIMEOUT)
                     .until(() -> !worker.isAlive() || hasLine(written));
         } finally {
             worker.destroyForcibly().onExit().join();
         }
-        assertThat(written).as(() -> "connector output in " + folder).exists();
+        assertThat(written).as(() -> "connector output in " + directory).exists();
         JsonNode placed = new ObjectMapper().readTree(Files.readAllLines(written).getFirst());
         assertThat(placed.required("type").asText()).isEqualTo("ChunkPlaced");
         assertThat(placed.required("nodes")).hasSize(14);
@@ -78,7 +78,7 @@ final class ConnectScenario {
         }
         assertThat(properties).containsKeys(changes.keySet().toArray());
         properties.putAll(changes);
-        Path file = folder.resolve(name);
+        Path file = directory.resolve(name);
         try (var writer = Files.newBufferedWriter(file)) {
             properties.store(writer, null);
         }
@@ -89,7 +89,7 @@ final class ConnectScenario {
  * Returns the plugin path: the parent of the directory with the jars.
  */
     private Path plugins() throws IOException {
-        Path plugins = folder.resolve("plugins");
+        Path plugins = directory.resolve("plugins");
         Path jars = Files.createDirectories(plugins.resolve("cyxcloud"));
         for (Path jar : classPath().filter(Files::isRegularFile).toList()) {
             Files.createSymbolicLink(jars.resolve(jar.getFileName()), jar);
@@ -115,7 +115,7 @@ final class ConnectScenario {
                         worker.toString(),
                         sink.toString())
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("worker.log").toFile())
+                .redirectOutput(directory.resolve("worker.log").toFile())
                 .start();
     }
 

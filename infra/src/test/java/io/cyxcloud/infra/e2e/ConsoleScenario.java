@@ -25,7 +25,7 @@ import software.amazon.awssdk.services.s3.S3AsyncClient;
  * Checks that a real cluster's console streams the events of a new object and shows it as fully redundant.
  */
 final class ConsoleScenario {
-    private static final Duration SOON = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int TWO_CHUNKS = 3 << 20;
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -63,17 +63,17 @@ final class ConsoleScenario {
                                         .anyMatch(line -> line.contains("console/big")))
                         .isTrue();
             }
-            everyShardIsSeenToBeAcknowledged(client);
-            JsonNode listed = ask(client, "objects?bucket=" + bucket + "&prefix=console/");
+            awaitAllShardsAcknowledged(client);
+            JsonNode listed = getJson(client, "objects?bucket=" + bucket + "&prefix=console/");
             assertThat(listed.get("objects").get(0).get("key").asText()).isEqualTo("console/big");
-            assertThat(ask(client, "buckets").get("buckets").findValuesAsText("name"))
+            assertThat(getJson(client, "buckets").get("buckets").findValuesAsText("name"))
                     .contains(bucket);
-            assertThat(ask(client, "users").get("users")).isEmpty();
-            thePastIsSeen(client, beforeMs);
+            assertThat(getJson(client, "users").get("users")).isEmpty();
+            checkPointInTimeViews(client, beforeMs);
             Awaitility.await()
-                    .atMost(SOON)
+                    .atMost(TIMEOUT)
                     .until(() ->
-                            ask(client, "status").get("nodes").size()
+                            getJson(client, "status").get("nodes").size()
                                     == cluster.nodeNames().size());
         }
     }
@@ -81,26 +81,26 @@ final class ConsoleScenario {
     /**
  * Checks the views from before the object was written and from before the cluster existed.
  */
-    private void thePastIsSeen(HttpClient client, long beforeMs)
+    private void checkPointInTimeViews(HttpClient client, long beforeMs)
             throws IOException, InterruptedException {
-        String then = "asOf=" + beforeMs;
-        JsonNode listed = ask(client, "objects?bucket=" + bucket + "&prefix=console/&" + then);
+        String asOf = "asOf=" + beforeMs;
+        JsonNode listed = getJson(client, "objects?bucket=" + bucket + "&prefix=console/&" + asOf);
         assertThat(listed.get("objects")).isEmpty();
-        assertThat(ask(client, "buckets?" + then).get("buckets").findValuesAsText("name"))
+        assertThat(getJson(client, "buckets?" + asOf).get("buckets").findValuesAsText("name"))
                 .contains(bucket);
-        assertThat(ask(client, "status?" + then).get("nodes")).hasSize(cluster.nodeNames().size());
-        JsonNode object = ask(client, "object?bucket=" + bucket + "&key=console/big&" + then);
+        assertThat(getJson(client, "status?" + asOf).get("nodes")).hasSize(cluster.nodeNames().size());
+        JsonNode object = getJson(client, "object?bucket=" + bucket + "&key=console/big&" + asOf);
         assertThat(object.get("version").isNull()).isTrue();
-        assertThat(ask(client, "history").get("fromMs").asLong()).isLessThan(beforeMs);
-        assertThat(ask(client, "buckets?asOf=1").get("buckets")).isEmpty();
-        assertThat(ask(client, "status?asOf=1").get("nodes")).isEmpty();
+        assertThat(getJson(client, "history").get("fromMs").asLong()).isLessThan(beforeMs);
+        assertThat(getJson(client, "buckets?asOf=1").get("buckets")).isEmpty();
+        assertThat(getJson(client, "status?asOf=1").get("nodes")).isEmpty();
     }
 
-    private void everyShardIsSeenToBeAcknowledged(HttpClient client) {
+    private void awaitAllShardsAcknowledged(HttpClient client) {
         Awaitility.await()
-                .atMost(SOON)
+                .atMost(TIMEOUT)
                 .untilAsserted(() -> {
-                    JsonNode object = ask(client, "object?bucket=" + bucket + "&key=console/big");
+                    JsonNode object = getJson(client, "object?bucket=" + bucket + "&key=console/big");
                     assertThat(object.get("version").get("sizeBytes").asInt())
                             .isEqualTo(TWO_CHUNKS);
                     assertThat(object.get("body").get("chunks")).isNotEmpty();
@@ -137,18 +137,18 @@ final class ConsoleScenario {
         cookie = set.substring(0, set.indexOf(';'));
     }
 
-    JsonNode ask(HttpClient client, String question) throws IOException, InterruptedException {
-        var answer = client.send(request(question).build(), BodyHandlers.ofString());
-        assertThat(answer.statusCode()).as(question + ": " + answer.body()).isEqualTo(200);
-        return JSON.readTree(answer.body());
+    JsonNode getJson(HttpClient client, String path) throws IOException, InterruptedException {
+        var response = client.send(request(path).build(), BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(path + ": " + response.body()).isEqualTo(200);
+        return JSON.readTree(response.body());
     }
 
-    private HttpRequest.Builder request(String question) {
+    private HttpRequest.Builder request(String path) {
         return HttpRequest.newBuilder(
                         URI.create(
                                 "http://127.0.0.1:%d/api/%s"
-                                        .formatted(cluster.roles().ports().console(), question)))
-                .timeout(SOON)
+                                        .formatted(cluster.roles().ports().console(), path)))
+                .timeout(TIMEOUT)
                 .header("Cookie", cookie);
     }
 }

@@ -2,7 +2,7 @@ package io.cyxcloud.infra.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.infra.e2e.RawConnection.Answer;
+import io.cyxcloud.infra.e2e.RawConnection.RawResponse;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,25 +35,25 @@ final class CrowdedGateway implements AutoCloseable {
     /**
  * Enough of a large upload to make the gateway allocate a chunk buffer.
  */
-    private static final String START = "x".repeat(200_000);
+    private static final String BODY_PREFIX = "x".repeat(200_000);
 
     private static final int LARGE_BYTES = 12 << 20;
 
     /**
  * Allowance for noise on a busy machine.
  */
-    private static final long MEDIAN_MS_MORE = 20;
+    private static final long NOISE_MARGIN_MS = 20;
 
     private final TestCluster cluster;
     private final S3AsyncClient s3;
     private final String bucket;
-    private final GatewayVitals vitals;
+    private final GatewayMetricsProbe metrics;
     private final RawSigner signer;
     private final List<RawConnection> connections = new ArrayList<>();
 
-    CrowdedGateway(TestCluster cluster, GatewayVitals vitals, S3AsyncClient s3, String bucket) {
+    CrowdedGateway(TestCluster cluster, GatewayMetricsProbe metrics, S3AsyncClient s3, String bucket) {
         this.cluster = cluster;
-        this.vitals = vitals;
+        this.metrics = metrics;
         this.s3 = s3;
         this.bucket = bucket;
         this.signer = new RawSigner(cluster.credentials().resolveCredentials(), "s3");
@@ -68,11 +68,11 @@ final class CrowdedGateway implements AutoCloseable {
  * Checks that idle and slow clients do not slow down other clients.
  */
     void idleAndSlow() throws IOException {
-        long[] alone = latenciesNs();
+        long[] baseline = latenciesNs();
         for (int i = 0; i < IDLE; i++) {
             RawConnection idle = open();
             idle.send("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n");
-            assertThat(idle.answer(false, 30_000)).extracting(Answer::status).isEqualTo(403);
+            assertThat(idle.readResponse(false, 30_000)).extracting(RawResponse::status).isEqualTo(403);
         }
         List<RawConnection> trickling = new ArrayList<>();
         for (int i = 0; i < SLOW; i++) {
@@ -80,8 +80,8 @@ final class CrowdedGateway implements AutoCloseable {
             switch (i % 4) {
                 case 0 -> slow.send("GET / HTTP/1.1\r\nX: ");
                 case 1 -> slow.send(head("small" + i, 10_000));
-                case 2 -> slow.send(head("large" + i, LARGE_BYTES) + START);
-                default -> slow.send(signer.head("GET", "/" + bucket + "/large")); // The response is never read.
+                case 2 -> slow.send(head("large" + i, LARGE_BYTES) + BODY_PREFIX);
+                default -> slow.send(signer.headerBlock("GET", "/" + bucket + "/large")); // The response is never read.
             }
             if (i % 4 != 3) {
                 trickling.add(slow);
@@ -90,15 +90,15 @@ final class CrowdedGateway implements AutoCloseable {
         long[] crowded = latenciesNs(trickling);
         LOG.info(
                 "median and p99 of a write and a read: {} and {} ms alone, {} and {} ms in a crowd",
-                ms(alone, 50),
-                ms(alone, 99),
+                ms(baseline, 50),
+                ms(baseline, 99),
                 ms(crowded, 50),
                 ms(crowded, 99));
-        assertThat(ms(crowded, 50)).as("median").isLessThan(2 * ms(alone, 50) + MEDIAN_MS_MORE);
+        assertThat(ms(crowded, 50)).as("median").isLessThan(2 * ms(baseline, 50) + NOISE_MARGIN_MS);
         // Use p95: with so few rounds, higher percentiles measure machine noise.
-        assertThat(ms(crowded, 95)).as("p95").isLessThan(4 * ms(alone, 95) + 10 * MEDIAN_MS_MORE);
+        assertThat(ms(crowded, 95)).as("p95").isLessThan(4 * ms(baseline, 95) + 10 * NOISE_MARGIN_MS);
         close();
-        vitals.awaitNobody();
+        metrics.awaitIdle();
     }
 
     /**
@@ -106,30 +106,30 @@ final class CrowdedGateway implements AutoCloseable {
  */
     void flood() throws IOException {
         for (int i = 0; i < FLOOD; i++) {
-            open().send(head("flood" + i, LARGE_BYTES) + START);
+            open().send(head("flood" + i, LARGE_BYTES) + BODY_PREFIX);
         }
-        int refused = 0;
+        int rejected = 0;
         for (RawConnection one : connections) {
-            Answer answer = answerAtOnce(one);
-            if (answer != null) {
-                assertThat(answer.status()).isEqualTo(503);
-                assertThat(answer.body()).contains("<Code>SlowDown</Code>");
-                assertThat(answer.head()).containsIgnoringCase("\r\nretry-after: 1\r\n");
-                refused++;
+            RawResponse response = pollResponse(one);
+            if (response != null) {
+                assertThat(response.status()).isEqualTo(503);
+                assertThat(response.body()).contains("<Code>SlowDown</Code>");
+                assertThat(response.headers()).containsIgnoringCase("\r\nretry-after: 1\r\n");
+                rejected++;
             }
         }
-        assertThat(refused).isPositive();
+        assertThat(rejected).isPositive();
         close();
-        vitals.awaitNobody();
+        metrics.awaitIdle();
         roundTrip();
     }
 
     /**
  * Returns null if no response has arrived or the connection is closed.
  */
-    private static @Nullable Answer answerAtOnce(RawConnection connection) {
+    private static @Nullable RawResponse pollResponse(RawConnection connection) {
         try {
-            return connection.answer(false, 1);
+            return connection.readResponse(false, 1);
         } catch (IOException e) {
             return null;
         }
@@ -142,7 +142,7 @@ final class CrowdedGateway implements AutoCloseable {
     }
 
     private String head(String key, int length) {
-        return signer.head("PUT", "/" + bucket + "/" + key, "content-length: " + length);
+        return signer.headerBlock("PUT", "/" + bucket + "/" + key, "content-length: " + length);
     }
 
     /**

@@ -9,7 +9,7 @@ import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.repair.RepairEvent.ShardRelocated;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.infra.trace.Collector;
+import io.cyxcloud.infra.trace.FakeOtlpCollector;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -33,16 +33,16 @@ class DamageIT {
     private static final long PAYLOAD_BYTE = 50_000;
 
     @Test
-    void flippedBytesAreServedFromParityReportedAndRepaired(@TempDir Path folder) throws Exception {
-        Path data = folder.resolve("data");
-        try (Collector collector = new Collector();
+    void flippedBytesAreServedFromParityReportedAndRepaired(@TempDir Path directory) throws Exception {
+        Path data = directory.resolve("data");
+        try (FakeOtlpCollector collector = new FakeOtlpCollector();
                 TestCluster cluster =
                         TestCluster.start(
                                 data,
                                 AuditScenario.SETTING,
                                 "traces.endpoint=" + collector.endpoint(),
                                 "traces.perMillion=1000000");
-                Objects objects = new Objects(cluster, "damage")) {
+                TestBucketClient objects = new TestBucketClient(cluster, "damage")) {
             objects.createBucket();
             cluster.awaitHealthy(14);
             objects.put("victim", SIZE);
@@ -53,10 +53,10 @@ class DamageIT {
                             count(log, Topics.SHARD_EVENTS, ShardEvent.ShardStored.class) == 14);
 
             for (String node : cluster.nodeNames().subList(0, 4)) {
-                flip(segment(cluster.roles().nodeFolder(node)), PAYLOAD_BYTE);
+                flip(segment(cluster.roles().nodeDirectory(node)), PAYLOAD_BYTE);
             }
             for (int round = 0; round < 3; round++) {
-                assertThat(objects.get("victim")).isEqualTo(Objects.content("victim", SIZE));
+                assertThat(objects.get("victim")).isEqualTo(TestBucketClient.content("victim", SIZE));
             }
 
             Awaitility.await("damage reported")
@@ -66,10 +66,10 @@ class DamageIT {
                     .atMost(Duration.ofSeconds(60))
                     .until(() -> !rebuilt(log).isEmpty());
             new RepairTrace(collector).await(rebuilt(log).getFirst());
-            assertThat(objects.get("victim")).isEqualTo(Objects.content("victim", SIZE));
+            assertThat(objects.get("victim")).isEqualTo(TestBucketClient.content("victim", SIZE));
 
             AuditScenario audit = new AuditScenario(cluster, data, "damage");
-            audit.awaitSound(); // The deep audit finds and reports the corruption that no read touched.
+            audit.awaitCleanAudit(); // The deep audit finds and reports the corruption that no read touched.
             assertThat(count(log, Topics.SHARD_EVENTS, ShardCorrupt.class))
                     .isGreaterThanOrEqualTo(4);
             audit.run(objects);

@@ -19,14 +19,14 @@ import org.testcontainers.utility.DockerImageName;
  */
 final class DevContainer {
     private static final Logger LOG = LoggerFactory.getLogger(DevContainer.class);
-    private static final Duration START_MAX = Duration.ofMinutes(5);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
     private DevContainer() {}
 
     /**
  * Returns whether containers were requested and a container engine is available.
  */
-    static boolean isWanted() {
+    static boolean isEnabled() {
         if (!Boolean.getBoolean("containers")) {
             return false;
         }
@@ -35,20 +35,20 @@ final class DevContainer {
         return possible;
     }
 
-    static GenericContainer<?> start(Path folder, List<String> settings) throws IOException {
+    static GenericContainer<?> start(Path directory, List<String> settings) throws IOException {
         String image = System.getenv().getOrDefault("CYX_IMAGE", "cyxcloud");
-        String owner = Files.getAttribute(folder, "unix:uid").toString();
+        String owner = Files.getAttribute(directory, "unix:uid").toString();
         Stream<String> options = settings.stream().flatMap(one -> Stream.of("--set", one));
         GenericContainer<?> container =
                 new GenericContainer<>(DockerImageName.parse(image))
                         .withNetworkMode("host")
                         .withFileSystemBind(
-                                folder.toString(), folder.toString(), BindMode.READ_WRITE)
+                                directory.toString(), directory.toString(), BindMode.READ_WRITE)
                         .withCreateContainerCmdModifier(create -> create.withUser(owner))
                         .withCommand(
                                 Stream.concat(Stream.of("dev"), options).toArray(String[]::new))
                         .waitingFor(
-                                Wait.forLogMessage(".*Ready.*", 1).withStartupTimeout(START_MAX));
+                                Wait.forLogMessage(".*Ready.*", 1).withStartupTimeout(START_TIMEOUT));
         container.start();
         return container;
     }

@@ -49,7 +49,7 @@ final class DevProcess implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT"));
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(JAVA_FLAGS);
-        command.addAll(ShortLives.FLAGS);
+        command.addAll(ShortLivedJvmFlags.FLAGS);
         command.addAll(List.of("-cp", System.getProperty("java.class.path")));
         command.addAll(List.of("io.cyxcloud.infra.CyxCloud", "dev", "--data", data.toString()));
         Stream.concat(SETTINGS.stream(), Stream.of(settings))

@@ -10,8 +10,8 @@ import io.cyxcloud.events.log.LoggedRecord;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.infra.CyxCloud;
-import io.cyxcloud.infra.archive.ArchiveFolder;
-import io.cyxcloud.infra.archive.CutChain;
+import io.cyxcloud.infra.archive.ArchiveDirectory;
+import io.cyxcloud.infra.archive.ManifestChain;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -33,13 +33,13 @@ class DisasterIT {
     private static final int OBJECTS = 20;
 
     @Test
-    void theDrillBringsEverythingBack(@TempDir Path folder) throws Exception {
-        Path scratch = folder.resolve("drill");
-        StringWriter said = new StringWriter();
+    void drillRecoversEverything(@TempDir Path directory) throws Exception {
+        Path scratch = directory.resolve("drill");
+        StringWriter err = new StringWriter();
         StringWriter out = new StringWriter();
         CommandLine line = CyxCloud.commandLine();
         line.setOut(new PrintWriter(out, true));
-        line.setErr(new PrintWriter(said, true));
+        line.setErr(new PrintWriter(err, true));
         int status =
                 line.execute(
                         "dr",
@@ -51,7 +51,7 @@ class DisasterIT {
                         "--json",
                         "--set",
                         "dev.nodeCapacity=4GiB");
-        assertThat(status).as("%s%s", said, out).isZero();
+        assertThat(status).as("%s%s", err, out).isZero();
         JsonNode report = new ObjectMapper().readTree(out.toString());
         LOG.info("{}", report);
         assertThat(report.required("objectCount").asInt()).isEqualTo(OBJECTS);
@@ -63,22 +63,22 @@ class DisasterIT {
                 .isEqualTo(OBJECTS + 3);
         List<LoggedRecord> before = records(scratch.resolve("export"));
         List<LoggedRecord> after = records(scratch.resolve("export-after"));
-        commandsAreWhereTheyWere(before, after);
-        nothingIsToldTwice(after);
-        theClusterMapWentOn(after);
-        assertThat(Commands.said("log", "verify", "--from", scratch.resolve("export").toString()))
+        assertCommandOffsetsPreserved(before, after);
+        assertNoDuplicateEvents(after);
+        assertClusterMapEpochsIncrease(after);
+        assertThat(Commands.output("log", "verify", "--from", scratch.resolve("export").toString()))
                 .contains("intact", "complete as of");
     }
 
-    private static void commandsAreWhereTheyWere(
+    private static void assertCommandOffsetsPreserved(
             List<LoggedRecord> before, List<LoggedRecord> after) {
         List<LoggedRecord> commands =
-                before.stream().filter(r -> Topics.isPositioned(r.topic())).toList();
+                before.stream().filter(r -> Topics.hasReferencedOffsets(r.topic())).toList();
         assertThat(commands).hasSizeGreaterThan(OBJECTS);
         assertThat(new HashSet<>(after)).containsAll(commands);
     }
 
-    private static void nothingIsToldTwice(List<LoggedRecord> after) {
+    private static void assertNoDuplicateEvents(List<LoggedRecord> after) {
         assertThat(
                         after.stream()
                                 .filter(r -> r.topic().equals(Topics.OBJECT_EVENTS.name()))
@@ -87,8 +87,8 @@ class DisasterIT {
                 .doesNotHaveDuplicates();
     }
 
-    private static void theClusterMapWentOn(List<LoggedRecord> after) {
-        AvroCodec<ClusterMap> codec = AvroCodec.ofEvents(ClusterMap.class);
+    private static void assertClusterMapEpochsIncrease(List<LoggedRecord> after) {
+        AvroCodec<ClusterMap> codec = AvroCodec.forEvents(ClusterMap.class);
         assertThat(
                         after.stream()
                                 .filter(r -> r.topic().equals(Topics.CLUSTER_MAP.name()))
@@ -99,9 +99,9 @@ class DisasterIT {
     }
 
     private static List<LoggedRecord> records(Path export) throws IOException {
-        CutChain chain = new CutChain(new ArchiveFolder(export));
+        ManifestChain chain = new ManifestChain(new ArchiveDirectory(export));
         List<LoggedRecord> records = new ArrayList<>();
-        chain.walk(chain.lastWhole(), (_, step) -> records.addAll(step));
+        chain.scan(chain.lastConsistent(), (_, step) -> records.addAll(step));
         return records;
     }
 }

@@ -23,56 +23,56 @@ class DrainIT {
     private final Map<String, Integer> written = new LinkedHashMap<>();
 
     @Test
-    void aDrainedNodeIsPoweredOffAndNothingIsMissed(@TempDir Path folder) throws Exception {
+    void drainedNodeCanBePoweredOffWithoutLoss(@TempDir Path directory) throws Exception {
         try (TestCluster cluster =
                         TestCluster.start(
-                                folder.resolve("data"),
+                                directory.resolve("data"),
                                 "placement.drainMin=5s",
                                 RegionScenario.SETTING);
                 RegionScenario region = new RegionScenario(cluster);
-                Objects objects = new Objects(cluster, "drained")) {
-            Operator operator = new Operator(cluster);
+                TestBucketClient objects = new TestBucketClient(cluster, "drained")) {
+            NodeCommandRunner operator = new NodeCommandRunner(cluster);
             objects.createBucket();
             cluster.awaitHealthy(14);
             put(objects, "geo/1", ONE_CHUNK, "GEO");
             put(objects, "geo/3", THREE_CHUNKS, "GEO");
             put(objects, "compact/3", THREE_CHUNKS, "COMPACT");
             region.store("drained", "compact/3");
-            S3Exception refused = Objects.refusal(() -> objects.put("l", ONE_CHUNK, "LOCAL"));
-            assertThat(refused.statusCode()).isEqualTo(503);
-            assertThat(refused.awsErrorDetails().errorMessage()).contains("LOCAL needs 16 nodes");
-            ChunkWords words = new ChunkWords(cluster);
-            Set<ChunkId> chunks = words.placed("GEO");
-            chunks.addAll(words.placed("COMPACT"));
-            words.await(chunks, "fully redundant", ChunkComplete.class::isInstance);
+            S3Exception rejected = TestBucketClient.rejection(() -> objects.put("l", ONE_CHUNK, "LOCAL"));
+            assertThat(rejected.statusCode()).isEqualTo(503);
+            assertThat(rejected.awsErrorDetails().errorMessage()).contains("LOCAL needs 16 nodes");
+            ChunkEventLog chunkEvents = new ChunkEventLog(cluster);
+            Set<ChunkId> chunks = chunkEvents.placed("GEO");
+            chunks.addAll(chunkEvents.placed("COMPACT"));
+            chunkEvents.await(chunks, "fully redundant", ChunkComplete.class::isInstance);
 
             assertThat(operator.node("drain", "dc1-n1")).isEqualTo(1);
-            assertThat(operator.said()).contains("STANDARD needs 14 nodes", "Add a node");
+            assertThat(operator.output()).contains("STANDARD needs 14 nodes", "Add a node");
             assertThat(operator.node("drain", "dc1-n1", "--unused", "STANDARD"))
-                    .as(operator.said())
+                    .as(operator.output())
                     .isEqualTo(0);
-            assertThat(operator.said()).contains("dc1-n1 is offline: it may be powered off");
-            assertThat(words.repairs(chunks))
+            assertThat(operator.output()).contains("dc1-n1 is offline: it may be powered off");
+            assertThat(chunkEvents.repairs(chunks))
                     .as("shards of twelve of the fourteen nodes")
                     .isNotEmpty()
                     .extracting(RepairScheduled::reason)
                     .containsOnly("on draining nodes only");
 
-            region.isKept(words);
+            region.assertShardsStayInRegion(chunkEvents);
 
             assertThat(operator.node("remove", "dc1-n1")).isEqualTo(1);
-            assertThat(operator.said()).contains("is still running");
+            assertThat(operator.output()).contains("is still running");
             cluster.stopNode("dc1-n1");
             written.forEach((key, size) ->
-                    assertThat(objects.get(key)).as(key).isEqualTo(Objects.content(key, size)));
-            words.await(chunks, "still fully redundant", ChunkComplete.class::isInstance);
+                    assertThat(objects.get(key)).as(key).isEqualTo(TestBucketClient.content(key, size)));
+            chunkEvents.await(chunks, "still fully redundant", ChunkComplete.class::isInstance);
             cluster.awaitHealthy(13);
             assertThat(operator.node("list")).isEqualTo(0);
-            assertThat(operator.said()).containsPattern("dc1-n1 +offline");
+            assertThat(operator.output()).containsPattern("dc1-n1 +offline");
         }
     }
 
-    private void put(Objects objects, String key, int size, String storageClass) {
+    private void put(TestBucketClient objects, String key, int size, String storageClass) {
         objects.put(key, size, storageClass);
         written.put(key, size);
     }

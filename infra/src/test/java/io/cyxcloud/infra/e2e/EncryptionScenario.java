@@ -66,14 +66,14 @@ final class EncryptionScenario {
         Key two = Key.of(2);
         for (int size : new int[] {0, 1_000, 3_000_001}) { // Inline and sharded objects.
             String key = "client/" + size;
-            byte[] content = Objects.content(key, size);
+            byte[] content = TestBucketClient.content(key, size);
             put(key, content, one::of);
             assertThat(get(key, one::of)).isEqualTo(content);
-            refused(400, () -> get(key, _ -> {}));
-            refused(400, () -> get(key, two::of));
+            assertRejected(400, () -> get(key, _ -> {}));
+            assertRejected(400, () -> get(key, two::of));
             copy(key, one, "copy/" + size, two);
             assertThat(get("copy/" + size, two::of)).isEqualTo(content);
-            refused(400, () -> get("copy/" + size, one::of));
+            assertRejected(400, () -> get("copy/" + size, one::of));
         }
         String large = "client/3000001";
         int from = ChunkPlan.SEGMENT_BYTES - 1;
@@ -84,12 +84,12 @@ final class EncryptionScenario {
                                     one.of(g);
                                     g.range("bytes=%d-%d".formatted(from, from + 99));
                                 }))
-                .isEqualTo(Arrays.copyOfRange(Objects.content(large, 3_000_001), from, from + 100));
+                .isEqualTo(Arrays.copyOfRange(TestBucketClient.content(large, 3_000_001), from, from + 100));
         parts(one, two);
     }
 
     private void parts(Key one, Key two) {
-        byte[] content = Objects.content("parts", PART_BYTES + 7);
+        byte[] content = TestBucketClient.content("parts", PART_BYTES + 7);
         String id =
                 s3.createMultipartUpload(b ->
                                 b.bucket(bucket)
@@ -99,7 +99,7 @@ final class EncryptionScenario {
                                         .sseCustomerKeyMD5(one.md5))
                         .join()
                         .uploadId();
-        refused(400, () -> part(id, 1, new byte[1], two));
+        assertRejected(400, () -> part(id, 1, new byte[1], two));
         CompletedPart first = part(id, 1, Arrays.copyOf(content, PART_BYTES), one);
         CompletedPart last =
                 part(id, 2, Arrays.copyOfRange(content, PART_BYTES, content.length), one);
@@ -113,7 +113,7 @@ final class EncryptionScenario {
                                 .multipartUpload(m -> m.parts(first, last)))
                 .join();
         assertThat(get("parts", one::of)).isEqualTo(content);
-        refused(400, () -> get("parts", two::of));
+        assertRejected(400, () -> get("parts", two::of));
     }
 
     private CompletedPart part(String id, int number, byte[] content, Key key) {
@@ -139,8 +139,8 @@ final class EncryptionScenario {
     void namedKeys() {
         Consumer<PutObjectRequest.Builder> byTenant =
                 b -> b.serverSideEncryption(ServerSideEncryption.AWS_KMS).ssekmsKeyId("tenant");
-        byte[] content = Objects.content("named", 100_000);
-        refused(400, () -> put("named", content, byTenant));
+        byte[] content = TestBucketClient.content("named", 100_000);
+        assertRejected(400, () -> put("named", content, byTenant));
         keys("create", "tenant");
         Awaitility.await()
                 .atMost(Duration.ofSeconds(5))
@@ -170,7 +170,7 @@ final class EncryptionScenario {
         keys("disable", "tenant");
         Awaitility.await()
                 .atMost(Duration.ofSeconds(5))
-                .untilAsserted(() -> refused(400, () -> get("named", _ -> {})));
+                .untilAsserted(() -> assertRejected(400, () -> get("named", _ -> {})));
         keys("enable", "tenant");
     }
 
@@ -217,7 +217,7 @@ final class EncryptionScenario {
                 .join();
     }
 
-    private static void refused(int status, Runnable call) {
-        assertThat(Objects.refusal(call).statusCode()).isEqualTo(status);
+    private static void assertRejected(int status, Runnable call) {
+        assertThat(TestBucketClient.rejection(call).statusCode()).isEqualTo(status);
     }
 }

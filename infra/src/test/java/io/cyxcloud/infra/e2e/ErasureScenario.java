@@ -19,8 +19,8 @@ import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
  */
 final class ErasureScenario {
     private static final String BUCKET = "erasure";
-    private static final Duration DELETED_MAX = Duration.ofSeconds(60);
-    private static final Duration TOLD_MAX = Duration.ofSeconds(20);
+    private static final Duration DELETION_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration EVENT_TIMEOUT = Duration.ofSeconds(20);
 
     private final String data;
     private final S3AsyncClient s3;
@@ -44,44 +44,44 @@ final class ErasureScenario {
         Instant then = Instant.now();
         Awaitility.await().until(() -> Instant.now().isAfter(then.plusMillis(5)));
         assertThat(get("large", then)).hasSize(400_000);
-        assertThat(asked(1, "erase", "large")).contains("--yes");
+        assertThat(runCommand(1, "erase", "large")).contains("--yes");
         for (String key : new String[] {"small", "large"}) {
-            assertThat(asked(0, "erase", key, "--yes", "--by", "privacy desk"))
+            assertThat(runCommand(0, "erase", key, "--yes", "--by", "privacy desk"))
                     .contains("erased everything of " + key);
             assertThatThrownBy(() -> get(key, null)).hasCauseInstanceOf(NoSuchKeyException.class);
             assertThatThrownBy(() -> get(key, then))
                     .hasCauseInstanceOf(NoSuchKeyException.class)
                     .hasMessageContaining("was erased at");
             Awaitility.await("the erasure appears in the history")
-                    .atMost(TOLD_MAX)
-                    .until(() -> asked(0, "history", key).contains("erased by privacy desk"));
+                    .atMost(EVENT_TIMEOUT)
+                    .until(() -> runCommand(0, "history", key).contains("erased by privacy desk"));
         }
         assertThat(get("other", then)).hasSize(10);
-        assertThat(asked(1, "erase", "small", "--yes")).contains("NO_SUCH_KEY");
+        assertThat(runCommand(1, "erase", "small", "--yes")).contains("NO_SUCH_KEY");
         Awaitility.await("two versions of 14 shards are deleted")
-                .atMost(DELETED_MAX)
+                .atMost(DELETION_TIMEOUT)
                 .until(() -> deletedShards("large") >= 28);
     }
 
     private long deletedShards(String key) {
-        return asked(0, "history", key, "--shards")
+        return runCommand(0, "history", key, "--shards")
                 .lines()
                 .filter(line -> line.contains("ShardDeleted"))
                 .count();
     }
 
-    private String asked(int exitCode, String command, String key, String... options) {
+    private String runCommand(int exitCode, String command, String key, String... options) {
         String[] arguments = new String[6 + options.length];
         System.arraycopy(
                 new String[] {"object", command, BUCKET, key, "--data", data}, 0, arguments, 0, 6);
         System.arraycopy(options, 0, arguments, 6, options.length);
-        return Commands.said(exitCode, arguments);
+        return Commands.output(exitCode, arguments);
     }
 
     private void put(String key, int size) {
         s3.putObject(
                         b -> b.bucket(BUCKET).key(key),
-                        AsyncRequestBody.fromBytes(Objects.content(key, size)))
+                        AsyncRequestBody.fromBytes(TestBucketClient.content(key, size)))
                 .join();
     }
 

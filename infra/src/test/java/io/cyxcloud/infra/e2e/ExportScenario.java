@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.infra.archive.Archive;
 import io.cyxcloud.infra.archive.ArchiveBucket;
-import io.cyxcloud.infra.archive.ArchiveFolder;
-import io.cyxcloud.infra.archive.CutChain;
+import io.cyxcloud.infra.archive.ArchiveDirectory;
+import io.cyxcloud.infra.archive.ManifestChain;
 import io.cyxcloud.infra.archive.LogExport;
 import io.cyxcloud.infra.archive.LogImport;
-import io.cyxcloud.infra.archive.core.Cut;
+import io.cyxcloud.infra.archive.core.ExportManifest;
 import io.cyxcloud.infra.broker.BrokerLink;
 import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.s3client.Credentials;
@@ -28,18 +28,18 @@ import java.util.List;
 final class ExportScenario {
     private static final String BUCKET = "log-copy";
 
-    private static final Duration STEP_MAX = Duration.ofSeconds(30);
+    private static final Duration STEP_TIMEOUT = Duration.ofSeconds(30);
 
     private final TestCluster cluster;
-    private final Path folder;
+    private final Path directory;
 
     /**
  * Creates the scenario.
- * @param folder the parent of the cluster's {@code data} directory
+ * @param directory the parent of the cluster's {@code data} directory
  */
-    ExportScenario(TestCluster cluster, Path folder) {
+    ExportScenario(TestCluster cluster, Path directory) {
         this.cluster = cluster;
-        this.folder = folder;
+        this.directory = directory;
     }
 
     void run() throws IOException, InterruptedException {
@@ -53,51 +53,51 @@ final class ExportScenario {
                         BUCKET)) {
             bucket.create();
             Archive archive = new ArchiveBucket(bucket, "a b/");
-            List<Cut> steps = new ArrayList<>();
+            List<ExportManifest> steps = new ArrayList<>();
             for (int run = 0; run < 2; run++) { // A new exporter for each run, as separate processes would have.
                 try (LogExport export =
                         new LogExport(BrokerLink.access(kafka), archive, steps::add)) {
                     assertThat(export.run()).contains(steps.getLast());
                 }
             }
-            CutChain chain = new CutChain(archive);
+            ManifestChain chain = new ManifestChain(archive);
             long[] read = {0};
-            chain.walk(chain.lastWhole(), (_, records) -> read[0] += records.size());
+            chain.scan(chain.lastConsistent(), (_, records) -> read[0] += records.size());
             assertThat(read[0]).isPositive().isEqualTo(steps.getLast().recordsSoFar());
-            assertThat(archive.create(Cut.manifest(1), new byte[1])).isFalse();
+            assertThat(archive.create(ExportManifest.manifestName(1), new byte[1])).isFalse();
             assertThatThrownBy(() -> new LogImport(kafka, archive, _ -> {}).run())
                     .hasMessageContaining("has the state of another log")
                     .hasMessageContaining("can only be imported into new brokers");
-            anExportFollows(bucket);
+            checkFollowMode(bucket);
         }
     }
 
     /**
  * Runs {@code log export --follow} until it is interrupted, as by Ctrl-C.
  */
-    private void anExportFollows(S3Bucket bucket) throws IOException, InterruptedException {
-        StringWriter said = new StringWriter();
+    private void checkFollowMode(S3Bucket bucket) throws IOException, InterruptedException {
+        StringWriter output = new StringWriter();
         String[] follow = {
             "log",
             "export",
             "--to",
-            folder.resolve("followed").toString(),
+            directory.resolve("followed").toString(),
             "--follow",
             "--every",
             "1",
             "--data",
-            folder.resolve("data").toString()
+            directory.resolve("data").toString()
         };
-        Thread export = Thread.ofPlatform().start(() -> Commands.run(said, follow));
+        Thread export = Thread.ofPlatform().start(() -> Commands.run(output, follow));
         try {
-            await().atMost(STEP_MAX).until(() -> said.toString().contains("step 1:"));
+            await().atMost(STEP_TIMEOUT).until(() -> output.toString().contains("step 1:"));
             bucket.put("news", new byte[1]);
-            await().atMost(STEP_MAX).until(() -> said.toString().contains("step 2:"));
+            await().atMost(STEP_TIMEOUT).until(() -> output.toString().contains("step 2:"));
         } finally {
             export.interrupt();
-            assertThat(export.join(STEP_MAX)).as("%s", said).isTrue();
+            assertThat(export.join(STEP_TIMEOUT)).as("%s", output).isTrue();
         }
-        assertThat(new CutChain(new ArchiveFolder(folder.resolve("followed"))).lastWhole().number())
+        assertThat(new ManifestChain(new ArchiveDirectory(directory.resolve("followed"))).lastConsistent().number())
                 .isGreaterThan(1);
     }
 }

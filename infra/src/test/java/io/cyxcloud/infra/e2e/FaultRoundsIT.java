@@ -37,13 +37,13 @@ class FaultRoundsIT {
     /**
  * A complete drain takes most of a minute.
  */
-    private static final boolean PATIENT = SECONDS >= 120;
+    private static final boolean LONG_RUN = SECONDS >= 120;
 
-    private static final List<JoinedFaults.Kind> JOINED_KINDS =
-            Arrays.stream(JoinedFaults.Kind.values())
-                    .filter(kind -> PATIENT || kind != JoinedFaults.Kind.RENEWED)
+    private static final List<JoinedNodeFaults.Kind> JOINED_KINDS =
+            Arrays.stream(JoinedNodeFaults.Kind.values())
+                    .filter(kind -> LONG_RUN || kind != JoinedNodeFaults.Kind.REPLACED)
                     .toList();
-    private static final int JOINED = PATIENT ? 2 : 1;
+    private static final int JOINED = LONG_RUN ? 2 : 1;
 
     /**
  * Number of unavailable nodes with which STANDARD is still writable.
@@ -54,17 +54,17 @@ class FaultRoundsIT {
     private static final int INLINE = 3_000;
     private static final int THREE_CHUNKS = 9_000_001;
     private static final List<String> CLASSES = List.of("STANDARD", "GEO");
-    private static final Duration HEALED_MAX = Duration.ofSeconds(90);
+    private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(90);
 
     private final Map<String, Integer> written = new LinkedHashMap<>();
     private int names;
 
     @Test
-    void afterEachRoundOfFaultsTheAuditFindsNothing(@TempDir Path folder) throws Exception {
+    void auditIsCleanAfterEachFaultRound(@TempDir Path directory) throws Exception {
         long seed = Long.getLong("seed", System.nanoTime());
         System.out.println("FaultRoundsIT seed: " + seed);
         Random random = new Random(seed);
-        Path data = folder.resolve("data");
+        Path data = directory.resolve("data");
         try (TestCluster cluster =
                         TestCluster.start(
                                 data,
@@ -72,12 +72,12 @@ class FaultRoundsIT {
                                 "repair.grace=5s",
                                 // An unacknowledged shard counts as missing after this time.
                                 "placement.horizon=8s");
-                Objects objects = new Objects(cluster, "rounds");
-                JoinedFaults joined = new JoinedFaults(cluster, data, random)) {
+                TestBucketClient objects = new TestBucketClient(cluster, "rounds");
+                JoinedNodeFaults joined = new JoinedNodeFaults(cluster, data, random)) {
             objects.createBucket();
             cluster.awaitHealthy(cluster.nodeNames().size());
             NodeFaults faults = new NodeFaults(cluster, random);
-            StatusScreen status = new StatusScreen(data);
+            StatusCommandRunner status = new StatusCommandRunner(data);
             long endNs = System.nanoTime() + Duration.ofSeconds(SECONDS).toNanos();
             int rounds = 0;
             while (System.nanoTime() - endNs < 0) {
@@ -89,8 +89,8 @@ class FaultRoundsIT {
                     cluster.awaitHealthy(cluster.nodeNames().size() + joined.count());
                 }
                 round(cluster, objects, faults, joined, random);
-                awaitSound(data);
-                assertIsWhole(status.look());
+                awaitCleanAudit(data);
+                assertFullyRedundant(status.fetch());
                 assertThat(objects.keys()).containsExactlyInAnyOrderElementsOf(written.keySet());
                 readAll(objects);
             }
@@ -100,18 +100,18 @@ class FaultRoundsIT {
 
     private void round(
             TestCluster cluster,
-            Objects objects,
+            TestBucketClient objects,
             NodeFaults faults,
-            JoinedFaults joined,
+            JoinedNodeFaults joined,
             Random random)
             throws Exception {
-        JoinedFaults.End end = joined.strike(JOINED_KINDS.get(random.nextInt(JOINED_KINDS.size())));
+        JoinedNodeFaults.Recovery end = joined.inject(JOINED_KINDS.get(random.nextInt(JOINED_KINDS.size())));
         List<String> nodes = new ArrayList<>(cluster.nodeNames());
         Collections.shuffle(nodes, random);
         List<String> victims = nodes.subList(0, random.nextInt(VICTIMS_MAX));
         List<String> stopped = new ArrayList<>();
         for (String victim : victims) {
-            if (faults.strike(victim, KINDS.get(random.nextInt(KINDS.size())))) {
+            if (faults.inject(victim, KINDS.get(random.nextInt(KINDS.size())))) {
                 stopped.add(victim);
             }
         }
@@ -134,18 +134,18 @@ class FaultRoundsIT {
         cluster.awaitHealthy(nodes.size() + joined.count());
     }
 
-    private static void assertIsWhole(JsonNode status) {
+    private static void assertFullyRedundant(JsonNode status) {
         assertThat(status.get("state").asText()).as(status.toString()).isEqualTo("healthy");
         assertThat(status.get("redundancy").get("fullyRedundant").asInt())
                 .as(status.toString())
                 .isEqualTo(status.get("redundancy").get("chunks").asInt());
     }
 
-    private void awaitSound(Path data) {
-        AuditCommand audit = new AuditCommand(data);
+    private void awaitCleanAudit(Path data) {
+        VerifyRunner audit = new VerifyRunner(data);
         List<String> last = new ArrayList<>();
         Awaitility.await("no difference")
-                .atMost(HEALED_MAX)
+                .atMost(RECOVERY_TIMEOUT)
                 .conditionEvaluationListener(condition -> LOG.info("differences: {}", last))
                 .until(() -> {
                     last.clear();
@@ -154,7 +154,7 @@ class FaultRoundsIT {
                 });
     }
 
-    private void write(Objects objects, Random random) {
+    private void write(TestBucketClient objects, Random random) {
         for (int size : new int[] {INLINE, 1 + random.nextInt(1 << 20), THREE_CHUNKS}) {
             String key = "o" + ++names;
             objects.put(key, size, CLASSES.get(random.nextInt(CLASSES.size())));
@@ -162,15 +162,15 @@ class FaultRoundsIT {
         }
     }
 
-    private void delete(Objects objects, Random random) {
+    private void delete(TestBucketClient objects, Random random) {
         List<String> keys = List.copyOf(written.keySet());
         String key = keys.get(random.nextInt(keys.size()));
         objects.delete(key);
         written.remove(key);
     }
 
-    private void readAll(Objects objects) {
+    private void readAll(TestBucketClient objects) {
         written.forEach((key, size) ->
-                assertThat(objects.get(key)).as(key).isEqualTo(Objects.content(key, size)));
+                assertThat(objects.get(key)).as(key).isEqualTo(TestBucketClient.content(key, size)));
     }
 }

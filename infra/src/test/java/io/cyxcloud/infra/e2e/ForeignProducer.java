@@ -9,7 +9,7 @@ import io.cyxcloud.events.log.SchemaAdded;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.ConfirmTime;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
-import io.cyxcloud.events.object.ObjectCommand.NoteTime;
+import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
@@ -54,7 +54,7 @@ final class ForeignProducer implements AutoCloseable {
 
     /** Writes every kind of foreign record to the first partition of every topic. */
     void writeEverywhere() throws Exception {
-        byte[] schema = AvroCodec.ofEvents(SchemaAdded.class).encode(new SchemaAdded("{}"));
+        byte[] schema = AvroCodec.forEvents(SchemaAdded.class).encode(new SchemaAdded("{}"));
         byte[] time = noteTime();
         List<Future<RecordMetadata>> sent = new ArrayList<>();
         for (Topic<?> topic : Topics.ALL) {
@@ -86,7 +86,7 @@ final class ForeignProducer implements AutoCloseable {
         int count = producer.partitionsFor(topic).size();
         int wrong = (RecordKeys.partition(RecordKeys.ofObject(bucket, key), count) + 1) % count;
         byte[] value =
-                AvroCodec.ofEvents(ObjectCommand.class)
+                AvroCodec.forEvents(ObjectCommand.class)
                         .encode(
                                 new DeleteObject(
                                         new CommandId(UUID.randomUUID()),
@@ -139,7 +139,7 @@ final class ForeignProducer implements AutoCloseable {
     /** Sets every object partition's log time, with a confirmation that a broker stamped then. */
     void setLogTime(long clockMs) throws Exception {
         ObjectCommand confirm = new ConfirmTime(new CommandId(UUID.randomUUID()), clockMs);
-        stampObjectPartitions(clockMs, AvroCodec.ofEvents(ObjectCommand.class).encode(confirm));
+        stampObjectPartitions(clockMs, AvroCodec.forEvents(ObjectCommand.class).encode(confirm));
     }
 
     private void stampObjectPartitions(long clockMs, byte[] command) throws Exception {
@@ -206,8 +206,8 @@ final class ForeignProducer implements AutoCloseable {
     }
 
     private static byte[] noteTime() {
-        return AvroCodec.ofEvents(ObjectCommand.class)
-                .encode(new NoteTime(new CommandId(UUID.randomUUID())));
+        return AvroCodec.forEvents(ObjectCommand.class)
+                .encode(new IdleTick(new CommandId(UUID.randomUUID())));
     }
 
     /** The usual schema registry framing: a zero byte, the id, and a body. */

@@ -8,12 +8,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.BucketId;
-import io.cyxcloud.infra.archive.ArchiveFolder;
+import io.cyxcloud.infra.archive.ArchiveDirectory;
 import io.cyxcloud.infra.archive.LogImport;
 import io.cyxcloud.infra.broker.RetentionBackstop;
 import io.cyxcloud.infra.broker.TestBroker;
 import io.cyxcloud.infra.quarantine.QuarantineLog;
-import io.cyxcloud.placement.streams.KafkaLastTold;
+import io.cyxcloud.placement.streams.KafkaEmittedOffsets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,13 +45,13 @@ class ForeignRecordsAndClockIT {
     private static final long MONTH_MS = Duration.ofDays(30).toMillis();
     private static final long YEAR_MS = Duration.ofDays(365).toMillis();
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     @Test
-    void theClusterContinuesAndAlertsUntilTheOperatorActs() throws Exception {
+    void clusterKeepsServingAndAlertsUntilAcknowledged() throws Exception {
         List<String> foreign;
         try (TestCluster cluster = TestCluster.start(data());
-                Objects objects = new Objects(cluster, BUCKET);
+                TestBucketClient objects = new TestBucketClient(cluster, BUCKET);
                 ForeignProducer producer = new ForeignProducer(kafka(cluster))) {
             // Log time is a month old, as after a month of downtime.
             producer.setLogTime(System.currentTimeMillis() - MONTH_MS);
@@ -77,10 +77,10 @@ class ForeignRecordsAndClockIT {
         }
 
         try (TestCluster cluster = TestCluster.start(data());
-                Objects objects = new Objects(cluster, BUCKET);
+                TestBucketClient objects = new TestBucketClient(cluster, BUCKET);
                 ForeignProducer producer = new ForeignProducer(kafka(cluster))) {
-            assertThat(objects.get("before")).isEqualTo(Objects.content("before", SIZE));
-            assertThat(objects.get("after")).isEqualTo(Objects.content("after", SIZE));
+            assertThat(objects.get("before")).isEqualTo(TestBucketClient.content("before", SIZE));
+            assertThat(objects.get("after")).isEqualTo(TestBucketClient.content("after", SIZE));
             assertThat(cli(1, "status"))
                     .contains(foreign.size() + " foreign records", "30 days ahead of log time");
             assertThat(cli(0, "quarantine", "show", foreign.get(2)))
@@ -110,7 +110,7 @@ class ForeignRecordsAndClockIT {
         }
     }
 
-    private static void asOfReadsSurvive(TestCluster cluster, Objects objects, Callable<?> fault)
+    private static void asOfReadsSurvive(TestCluster cluster, TestBucketClient objects, Callable<?> fault)
             throws Exception {
         objects.putText("history", "old", "STANDARD");
         Instant then = Instant.now();
@@ -135,24 +135,24 @@ class ForeignRecordsAndClockIT {
     }
 
     private void otherReadersSkipForeignRecords(TestCluster cluster) throws Exception {
-        KafkaLastTold last = new KafkaLastTold(kafka(cluster));
+        KafkaEmittedOffsets last = new KafkaEmittedOffsets(kafka(cluster));
         assertThat(last.clusterMap().nodes()).hasSize(14);
-        assertThat(last.source(Topics.BUCKET_EVENTS, 0)).isNotNegative();
+        assertThat(last.sourceOffset(Topics.BUCKET_EVENTS, 0)).isNotNegative();
         assertThat(cli(0, "usage", "--open", "--json")).isNotEmpty();
-        String export = folder.resolve("export").toString();
+        String export = directory.resolve("export").toString();
         assertThat(cli(0, "log", "export", "--to", export)).contains("step 1");
-        try (TestBroker other = TestBroker.start(Files.createDirectory(folder.resolve("other")))) {
+        try (TestBroker other = TestBroker.start(Files.createDirectory(directory.resolve("other")))) {
             String bootstrap = other.kafka().bootstrapServers();
-            var _ = new LogImport(other.kafka(), new ArchiveFolder(Path.of(export)), _ -> {}).run();
+            var _ = new LogImport(other.kafka(), new ArchiveDirectory(Path.of(export)), _ -> {}).run();
             KafkaAccess imported = KafkaAccess.of(bootstrap);
-            assertThat(new KafkaLastTold(imported).clusterMap().nodes()).hasSize(14);
+            assertThat(new KafkaEmittedOffsets(imported).clusterMap().nodes()).hasSize(14);
         }
     }
 
     private void replayMatches() throws IOException {
         Path digests =
                 Files.writeString(
-                        folder.resolve("digests.json"), cli(0, "state", "digest", "--json"));
+                        directory.resolve("digests.json"), cli(0, "state", "digest", "--json"));
         var _ =
                 cli(
                         0,
@@ -160,10 +160,10 @@ class ForeignRecordsAndClockIT {
                         "--to",
                         digests.toString(),
                         "--into",
-                        folder.resolve("replayed").toString());
+                        directory.resolve("replayed").toString());
 
         // A replay to a time must not stop at the record from the future.
-        String into = folder.resolve("replayed-now").toString();
+        String into = directory.resolve("replayed-now").toString();
         ObjectMapper json = new ObjectMapper();
         long rows = 0;
         String now = Instant.now().toString();
@@ -224,14 +224,14 @@ class ForeignRecordsAndClockIT {
     }
 
     private String cli(int exitCode, String... arguments) {
-        return Commands.said(
+        return Commands.output(
                 exitCode,
                 Stream.concat(Stream.of(arguments), Stream.of("--data", data().toString()))
                         .toArray(String[]::new));
     }
 
     private Path data() {
-        return folder.resolve("data");
+        return directory.resolve("data");
     }
 
     private static KafkaAccess kafka(TestCluster cluster) {

@@ -20,10 +20,10 @@ final class FullCluster {
     private FullCluster() {}
 
     /** Writes objects until the cluster rejects one. Returns their keys. */
-    static List<String> fill(Objects objects, String prefix, int sizeBytes) {
+    static List<String> fill(TestBucketClient objects, String prefix, int sizeBytes) {
         List<String> keys = new ArrayList<>();
         S3Exception rejection =
-                Objects.refusal(() -> {
+                TestBucketClient.rejection(() -> {
                     while (keys.size() < 1_000) {
                         objects.put(prefix + keys.size(), sizeBytes);
                         keys.add(prefix + keys.size());

@@ -46,7 +46,7 @@ final class FullFileSystemIT {
             List<String> keys;
             String lockedVersion;
             try (TestCluster cluster = TestCluster.start(data, "dev.nodeCapacity=0");
-                    Objects objects = new Objects(cluster, "full");
+                    TestBucketClient objects = new TestBucketClient(cluster, "full");
                     S3AsyncClient s3 = cluster.client()) {
                 objects.createBucket();
                 cluster.awaitHealthy(14);
@@ -55,7 +55,7 @@ final class FullFileSystemIT {
             }
             fillCompletely(filler);
             try (TestCluster cluster = TestCluster.start(data, "dev.nodeCapacity=0");
-                    Objects objects = new Objects(cluster, "full");
+                    TestBucketClient objects = new TestBucketClient(cluster, "full");
                     S3AsyncClient s3 = cluster.client()) {
                 trimAfterRestart(data, objects, s3, keys);
                 assertThat(
@@ -67,14 +67,14 @@ final class FullFileSystemIT {
                                                 AsyncResponseTransformer.toBytes())
                                         .join()
                                         .asByteArray())
-                        .isEqualTo(Objects.content("locked", SIZE));
+                        .isEqualTo(TestBucketClient.content("locked", SIZE));
                 Files.delete(filler);
                 nearlyFullBroker(data, filler, objects, keys);
                 completelyFullBroker(filler, objects, keys);
                 exhaustedReserve(cluster, filler, objects, keys);
                 writesResume(cluster, filler, objects);
                 for (String key : keys) {
-                    assertThat(objects.get(key)).as(key).isEqualTo(Objects.content(key, SIZE));
+                    assertThat(objects.get(key)).as(key).isEqualTo(TestBucketClient.content(key, SIZE));
                 }
                 assertThat(run(data, "verify", "--deep")).contains(": 0 differences");
             }
@@ -92,28 +92,28 @@ final class FullFileSystemIT {
                                                 .key("key")
                                                 .objectLockLegalHoldStatus(
                                                         ObjectLockLegalHoldStatus.ON),
-                                AsyncRequestBody.fromBytes(Objects.content("locked", SIZE)))
+                                AsyncRequestBody.fromBytes(TestBucketClient.content("locked", SIZE)))
                         .join()
                         .versionId();
         s3.deleteObject(b -> b.bucket("locked").key("key")).join();
         return version;
     }
 
-    private static List<String> fillNodes(Path data, Objects objects) {
+    private static List<String> fillNodes(Path data, TestBucketClient objects) {
         List<String> keys = FullCluster.fill(objects, "o", SIZE);
         eventually(
                 "status reports full nodes",
                 () -> assertThat(run(data, "status")).contains("disks are full", "history trim"));
-        assertFull(Objects.refusal(() -> objects.put("small", 10)), "disks are full");
+        assertFull(TestBucketClient.rejection(() -> objects.put("small", 10)), "disks are full");
         return keys;
     }
 
     private static void trimAfterRestart(
-            Path data, Objects objects, S3AsyncClient s3, List<String> keys) {
+            Path data, TestBucketClient objects, S3AsyncClient s3, List<String> keys) {
         String deleted = keys.getFirst();
         eventually(
                 "reads after the restart",
-                () -> assertThat(objects.get(deleted)).isEqualTo(Objects.content(deleted, SIZE)));
+                () -> assertThat(objects.get(deleted)).isEqualTo(TestBucketClient.content(deleted, SIZE)));
         String asOf = Instant.now().toString();
         Runnable readPast =
                 () ->
@@ -129,18 +129,18 @@ final class FullFileSystemIT {
         while (keys.size() > 4) {
             objects.delete(keys.removeFirst());
         }
-        assertFull(Objects.refusal(() -> objects.put("new", SIZE)), "full");
+        assertFull(TestBucketClient.rejection(() -> objects.put("new", SIZE)), "full");
         assertThat(run(data, "history", "trim", "--keep", "0s")).contains("--yes");
         readPast.run();
 
         assertThat(run(data, "history", "trim", "--keep", "0s", "--yes"))
                 .contains("history now starts at", "MiB freed, 0 of 14 nodes full");
 
-        assertThat(Objects.refusal(readPast).statusCode()).isEqualTo(400);
+        assertThat(TestBucketClient.rejection(readPast).statusCode()).isEqualTo(400);
         eventually("writes after the trim", () -> objects.put("new", SIZE));
     }
 
-    private static void nearlyFullBroker(Path data, Path filler, Objects objects, List<String> keys)
+    private static void nearlyFullBroker(Path data, Path filler, TestBucketClient objects, List<String> keys)
             throws IOException {
         eventually(
                 "healthy, with the reserve restored",
@@ -155,27 +155,27 @@ final class FullFileSystemIT {
         leaveFree(filler, 20);
         eventually(
                 "writes are rejected",
-                () -> assertFull(Objects.refusal(() -> objects.put("small", 10)), "metadata log"));
+                () -> assertFull(TestBucketClient.rejection(() -> objects.put("small", 10)), "metadata log"));
         assertThat(run(data, "status", "--json")).containsIgnoringCase("broker_disk_low");
         assertThat(run(data, "doctor")).containsPattern("PROBLEM +broker disk");
         assertThat(objects.get("small")).hasSize(10);
         objects.delete(keys.removeFirst());
     }
 
-    private static void completelyFullBroker(Path filler, Objects objects, List<String> keys)
+    private static void completelyFullBroker(Path filler, TestBucketClient objects, List<String> keys)
             throws IOException {
         fillCompletely(filler);
         String key = keys.removeFirst();
         eventually(
                 "reads on a completely full disk",
-                () -> assertThat(objects.get(key)).isEqualTo(Objects.content(key, SIZE)));
+                () -> assertThat(objects.get(key)).isEqualTo(TestBucketClient.content(key, SIZE)));
         eventually("deletes on a completely full disk", () -> objects.delete(key));
-        assertFull(Objects.refusal(() -> objects.put("small", 10)), "metadata log");
+        assertFull(TestBucketClient.rejection(() -> objects.put("small", 10)), "metadata log");
     }
 
     /** Another program takes the released reserves too, until Kafka halts. */
     private static void exhaustedReserve(
-            TestCluster cluster, Path filler, Objects objects, List<String> keys)
+            TestCluster cluster, Path filler, TestBucketClient objects, List<String> keys)
             throws IOException {
         long pid = cluster.roles().pid("broker");
         eventually(
@@ -190,12 +190,12 @@ final class FullFileSystemIT {
         String key = keys.getFirst();
         eventually(
                 "the broker returns by itself",
-                () -> assertThat(objects.get(key)).isEqualTo(Objects.content(key, SIZE)));
+                () -> assertThat(objects.get(key)).isEqualTo(TestBucketClient.content(key, SIZE)));
     }
 
-    private static void writesResume(TestCluster cluster, Path filler, Objects objects)
+    private static void writesResume(TestCluster cluster, Path filler, TestBucketClient objects)
             throws IOException {
-        assertFull(Objects.refusal(() -> objects.put("not-logged", 10)), "metadata log");
+        assertFull(TestBucketClient.rejection(() -> objects.put("not-logged", 10)), "metadata log");
         Files.delete(filler);
         eventually("writes when space is back", () -> objects.put("after-recovery", SIZE));
         eventually(

@@ -16,21 +16,21 @@ final class FullNodesIT {
     private static final int SIZE = 4 << 20;
 
     @Test
-    void erasureAndTheAutomaticTrimFreeSpace(@TempDir Path folder) throws Exception {
-        Path data = folder.resolve("data");
+    void erasureAndTheAutomaticTrimFreeSpace(@TempDir Path directory) throws Exception {
+        Path data = directory.resolve("data");
         try (TestCluster cluster =
                         TestCluster.start(
                                 data,
                                 "dev.nodeCapacity=4MiB",
                                 "placement.autoTrimPercent=85",
                                 "placement.autoTrimKeep=0s");
-                Objects objects = new Objects(cluster, "full")) {
+                TestBucketClient objects = new TestBucketClient(cluster, "full")) {
             objects.createBucket();
             cluster.awaitHealthy(14);
 
             // The shards of a rejected upload must not stay until its lease ends.
             FullCluster.assertFull(
-                    Objects.refusal(() -> objects.put("huge", 12 * SIZE)), "disks are full");
+                    TestBucketClient.rejection(() -> objects.put("huge", 12 * SIZE)), "disks are full");
             eventually("space of the rejected upload", () -> objects.put("first", 8 * SIZE));
 
             List<String> keys = FullCluster.fill(objects, "a", SIZE);
@@ -42,7 +42,7 @@ final class FullNodesIT {
             eventually("space of the deleted object", () -> objects.put("third", 4 * SIZE));
 
             for (String key : keys) {
-                assertThat(objects.get(key)).as(key).isEqualTo(Objects.content(key, SIZE));
+                assertThat(objects.get(key)).as(key).isEqualTo(TestBucketClient.content(key, SIZE));
             }
         }
     }

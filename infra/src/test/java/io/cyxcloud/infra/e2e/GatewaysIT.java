@@ -30,20 +30,20 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class GatewaysIT {
     private static final int ROUNDS = 60;
-    private static final int RIVALS = 64;
+    private static final int CONTENDERS = 64;
     private static final int CREATED = Integer.getInteger("created", 20);
     private static final int COUNTERS = 8;
-    private static final int RAISED_BY_EACH = 10;
+    private static final int INCREMENTS_PER_CLIENT = 10;
     private static final int THREE_CHUNKS = 9_000_001;
 
-    @TempDir private static Path folder;
+    @TempDir private static Path directory;
     private static NodeConnections connections;
     private static TestCluster cluster;
 
     @BeforeAll
     static void start() throws Exception {
         connections = new NodeConnections();
-        cluster = TestCluster.start(folder.resolve("data"), "net.transport=quic");
+        cluster = TestCluster.start(directory.resolve("data"), "net.transport=quic");
     }
 
     @AfterAll
@@ -54,32 +54,32 @@ class GatewaysIT {
 
     @Test
     @Order(1) // Runs first: all connections use QUIC until a node joins through a relay.
-    void whatOneGatewayAnsweredTheOtherShows() throws Exception {
+    void writesAreVisibleThroughOtherGateway() throws Exception {
         int port = freePort();
         try (AutoCloseable second = secondGateway(cluster, port);
-                Objects here = new Objects(cluster, "shared");
-                Objects there =
-                        new Objects(
+                TestBucketClient local = new TestBucketClient(cluster, "shared");
+                TestBucketClient remote =
+                        new TestBucketClient(
                                 URI.create("http://127.0.0.1:" + port),
                                 cluster.credentials(),
                                 "shared",
                                 1)) {
             assertThat(second).isNotNull();
-            here.createBucket();
+            local.createBucket();
             for (int round = 0; round < ROUNDS; round++) {
-                Objects writer = round % 2 == 0 ? here : there;
-                Objects reader = round % 2 == 0 ? there : here;
+                TestBucketClient writer = round % 2 == 0 ? local : remote;
+                TestBucketClient reader = round % 2 == 0 ? remote : local;
                 String key = "round/" + round;
                 int size = round % 5 == 0 ? 200_000 : 1_000;
                 writer.put(key, size);
-                assertThat(reader.get(key)).isEqualTo(Objects.content(key, size));
+                assertThat(reader.get(key)).isEqualTo(TestBucketClient.content(key, size));
                 assertThat(reader.keys()).hasSize(round + 1).contains(key);
             }
-            there.put("large", THREE_CHUNKS);
-            assertThat(here.get("large")).isEqualTo(Objects.content("large", THREE_CHUNKS));
-            oneOfManyCreators(here, there);
-            noIncrementIsLost(here, there);
-            assertThat(connections.made())
+            remote.put("large", THREE_CHUNKS);
+            assertThat(local.get("large")).isEqualTo(TestBucketClient.content("large", THREE_CHUNKS));
+            assertExactlyOneCreatorWins(local, remote);
+            assertNoIncrementIsLost(local, remote);
+            assertThat(connections.messages())
                     .hasSizeGreaterThanOrEqualTo(11)
                     .allSatisfy(message -> assertThat(message).contains("over QUIC"));
         }
@@ -90,15 +90,15 @@ class GatewaysIT {
  */
     @Test
     @Order(2)
-    void aNodeThatNobodyCanConnectToJoinsByARelay() throws Exception {
+    void nodeBehindNatJoinsThroughRelay() throws Exception {
         assumeThat(System.getProperty("user.name"))
                 .as("creating a network namespace requires root")
                 .isEqualTo("root");
-        assumeThat(Enclave.hasItsTools()).as("needs the packages iproute2 and iptables").isTrue();
-        try (Enclave enclave = Enclave.make();
+        assumeThat(NatNamespace.isSupported()).as("needs the packages iproute2 and iptables").isTrue();
+        try (NatNamespace namespace = NatNamespace.create();
                 UnreachableNode node =
-                        new UnreachableNode(cluster, folder.resolve("data"), enclave);
-                Objects objects = new Objects(cluster, "home")) {
+                        new UnreachableNode(cluster, directory.resolve("data"), namespace);
+                TestBucketClient objects = new TestBucketClient(cluster, "home")) {
             objects.createBucket();
             node.storeAndServe(objects);
         }
@@ -107,31 +107,31 @@ class GatewaysIT {
     /**
  * Sends concurrent If-None-Match writes through both gateways. Exactly one must succeed.
  */
-    private static void oneOfManyCreators(Objects here, Objects there) {
+    private static void assertExactlyOneCreatorWins(TestBucketClient local, TestBucketClient remote) {
         for (int round = 0; round < CREATED; round++) {
             String key = "created/" + round;
-            List<CompletableFuture<Boolean>> rivals =
-                    IntStream.range(0, RIVALS)
-                            .mapToObj(i -> (i % 2 == 0 ? here : there).createOnly(key, 100 + i))
+            List<CompletableFuture<Boolean>> contenders =
+                    IntStream.range(0, CONTENDERS)
+                            .mapToObj(i -> (i % 2 == 0 ? local : remote).createOnly(key, 100 + i))
                             .map(put -> put.handle((_, failure) -> won(failure)))
                             .toList();
-            assertThat(rivals).map(CompletableFuture::join).containsOnlyOnce(true);
+            assertThat(contenders).map(CompletableFuture::join).containsOnlyOnce(true);
         }
     }
 
     /**
  * Sends concurrent If-Match writes through both gateways.
  */
-    private static void noIncrementIsLost(Objects here, Objects there) throws Exception {
-        Counter counter = new Counter(here, "counter", "STANDARD");
+    private static void assertNoIncrementIsLost(TestBucketClient local, TestBucketClient remote) throws Exception {
+        ConditionalCounter counter = new ConditionalCounter(local, "counter", "STANDARD");
         try (ExecutorService clients = Executors.newFixedThreadPool(COUNTERS)) {
             List<Future<?>> running =
                     IntStream.range(0, COUNTERS)
                             .<Future<?>>mapToObj(i ->
                                     clients.submit(() -> {
-                                        Objects objects = i % 2 == 0 ? here : there;
-                                        for (int raised = 0; raised < RAISED_BY_EACH; raised++) {
-                                            counter.raise(objects, objects);
+                                        TestBucketClient objects = i % 2 == 0 ? local : remote;
+                                        for (int raised = 0; raised < INCREMENTS_PER_CLIENT; raised++) {
+                                            counter.increment(objects, objects);
                                         }
                                     }))
                             .toList();
@@ -140,7 +140,7 @@ class GatewaysIT {
             }
         }
         assertThat(counter.uncertain()).isZero();
-        counter.check(there);
+        counter.check(remote);
     }
 
     private static boolean won(@Nullable Throwable failure) {

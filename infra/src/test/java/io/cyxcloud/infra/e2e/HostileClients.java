@@ -2,8 +2,8 @@ package io.cyxcloud.infra.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.infra.e2e.RawConnection.Answer;
-import io.cyxcloud.infra.e2e.RequestFuzzer.Drawn;
+import io.cyxcloud.infra.e2e.RawConnection.RawResponse;
+import io.cyxcloud.infra.e2e.RequestFuzzer.FuzzedRequest;
 import io.netty.util.internal.PlatformDependent;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -32,12 +32,12 @@ final class HostileClients {
     /**
  * Time limit for responding to a complete request or closing a half-closed connection.
  */
-    private static final int ANSWER_MS_MAX = 30_000;
+    private static final int RESPONSE_TIMEOUT_MS = 30_000;
 
     /**
  * How long to wait for a response to a request that may be incomplete.
  */
-    private static final int DOUBT_MS = 100;
+    private static final int MALFORMED_TIMEOUT_MS = 100;
 
     /**
  * Allowed growth of heap and of direct memory, to cover the in-process cluster's other activity.
@@ -46,12 +46,12 @@ final class HostileClients {
 
     private final TestCluster cluster;
     private final S3AsyncClient s3;
-    private final GatewayVitals vitals;
+    private final GatewayMetricsProbe metrics;
     private final Queue<String> findings = new ConcurrentLinkedQueue<>();
 
-    HostileClients(TestCluster cluster, GatewayVitals vitals, S3AsyncClient s3) {
+    HostileClients(TestCluster cluster, GatewayMetricsProbe metrics, S3AsyncClient s3) {
         this.cluster = cluster;
-        this.vitals = vitals;
+        this.metrics = metrics;
         this.s3 = s3;
     }
 
@@ -67,14 +67,14 @@ final class HostileClients {
                         AsyncRequestBody.fromBytes(new byte[300_000]))
                 .join();
         RequestFuzzer fuzzer = new RequestFuzzer(credentials(), BUCKET, uploads());
-        double faultsBefore = vitals.faults();
+        double faultsBefore = metrics.internalErrorCount();
         int warmUp = Math.max(count / 4, 500);
         sendAll(fuzzer, seed, warmUp);
         long heapBefore = usedHeap();
         long directBefore = PlatformDependent.usedDirectMemory();
         sendAll(fuzzer, seed + warmUp, count);
         assertThat(findings).isEmpty();
-        assertThat(vitals.faults())
+        assertThat(metrics.internalErrorCount())
                 .as("internal errors of the gateway")
                 .isEqualTo(faultsBefore);
         assertThat(usedHeap() - heapBefore).as("heap growth").isLessThan(GROWTH_BYTES_MAX);
@@ -111,7 +111,7 @@ final class HostileClients {
                 one.get();
             }
         }
-        vitals.awaitNobody();
+        metrics.awaitIdle();
     }
 
     /**
@@ -122,15 +122,15 @@ final class HostileClients {
         for (long seed = next.getAndIncrement();
                 seed < end && findings.size() < FINDINGS_MAX;
                 seed = next.getAndIncrement()) {
-            Drawn drawn = fuzzer.draw(seed);
+            FuzzedRequest request = fuzzer.generate(seed);
             connection = connection == null ? new RawConnection(cluster.endpoint()) : connection;
             try {
-                if (!sent(connection, drawn, new Random(seed))) {
+                if (!sendRequest(connection, request, new Random(seed))) {
                     connection.close();
                     connection = null;
                 }
             } catch (IOException | AssertionError e) {
-                findings.add("-Dseed=%d: %s, after%n%.2000s".formatted(seed, e, drawn.bytes()));
+                findings.add("-Dseed=%d: %s, after%n%.2000s".formatted(seed, e, request.bytes()));
                 connection.close();
                 connection = null;
             }
@@ -141,46 +141,46 @@ final class HostileClients {
     }
 
     /** Returns whether the connection may be used again. */
-    private static boolean sent(RawConnection connection, Drawn drawn, Random random)
+    private static boolean sendRequest(RawConnection connection, FuzzedRequest request, Random random)
             throws IOException {
-        int way = random.nextInt(100);
+        int mode = random.nextInt(100);
         try {
-            if (way < 4) {
+            if (mode < 4) {
                 connection.send(
-                        drawn.bytes().substring(0, random.nextInt(drawn.bytes().length() + 1)));
+                        request.bytes().substring(0, random.nextInt(request.bytes().length() + 1)));
                 connection.reset();
                 return false;
             }
-            connection.send(drawn.bytes());
+            connection.send(request.bytes());
         } catch (IOException e) {
             return false; // The gateway rejected the request before it was fully sent.
         }
-        if (way < 10) {
-            connection.endOutput();
+        if (mode < 10) {
+            connection.shutdownOutput();
         }
-        Answer answer = answer(connection, drawn, way >= 10);
-        return answer != null && drawn.whole() && way >= 10 && !answer.closes();
+        RawResponse response = readResponse(connection, request, mode >= 10);
+        return response != null && request.complete() && mode >= 10 && !response.closes();
     }
 
-    private static @Nullable Answer answer(RawConnection connection, Drawn drawn, boolean open)
+    private static @Nullable RawResponse readResponse(RawConnection connection, FuzzedRequest request, boolean open)
             throws IOException {
-        boolean bodiless = drawn.method().equals("HEAD");
-        Answer answer = null;
+        boolean bodiless = request.method().equals("HEAD");
+        RawResponse response = null;
         try {
-            answer = connection.answer(bodiless, drawn.whole() || !open ? ANSWER_MS_MAX : DOUBT_MS);
+            response = connection.readResponse(bodiless, request.complete() || !open ? RESPONSE_TIMEOUT_MS : MALFORMED_TIMEOUT_MS);
         } catch (SocketTimeoutException e) {
-            if (drawn.whole() || !open) {
+            if (request.complete() || !open) {
                 throw e;
             }
-            connection.endOutput(); // The gateway is waiting for more input.
-            connection.awaitEnd(ANSWER_MS_MAX);
+            connection.shutdownOutput(); // The gateway is waiting for more input.
+            connection.awaitClose(RESPONSE_TIMEOUT_MS);
         } catch (java.net.SocketException e) {
             return null; // The gateway reset the connection because it did not read the whole request.
         }
-        if (answer != null && answer.status() >= 500 && answer.status() != 501) {
-            throw new AssertionError(answer.head() + answer.body());
+        if (response != null && response.status() >= 500 && response.status() != 501) {
+            throw new AssertionError(response.headers() + response.body());
         }
-        return answer;
+        return response;
     }
 
     private static long usedHeap() {

@@ -25,7 +25,7 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 final class InventoryScenario {
     private static final String STOCK = "stock";
     private static final String LISTS = "lists";
-    private static final Duration MADE_MAX = Duration.ofSeconds(60);
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(60);
 
     private final S3AsyncClient s3;
 
@@ -37,7 +37,7 @@ final class InventoryScenario {
         s3.createBucket(b -> b.bucket(STOCK)).join();
         s3.createBucket(b -> b.bucket(LISTS)).join();
         s3.putObject(b -> b.bucket(STOCK).key("one"), AsyncRequestBody.fromString("1")).join();
-        InventoryConfiguration wanted =
+        InventoryConfiguration configuration =
                 InventoryConfiguration.builder()
                         .id("daily")
                         .isEnabled(true)
@@ -50,20 +50,20 @@ final class InventoryScenario {
                                                 .format(InventoryFormat.CSV)))
                         .build();
         s3.putBucketInventoryConfiguration(
-                        b -> b.bucket(STOCK).id("daily").inventoryConfiguration(wanted))
+                        b -> b.bucket(STOCK).id("daily").inventoryConfiguration(configuration))
                 .join();
         assertThat(
                         s3.getBucketInventoryConfiguration(b -> b.bucket(STOCK).id("daily"))
                                 .join()
                                 .inventoryConfiguration())
-                .isEqualTo(wanted);
+                .isEqualTo(configuration);
         assertThat(
                         s3.listBucketInventoryConfigurations(b -> b.bucket(STOCK))
                                 .join()
                                 .inventoryConfigurationList())
-                .containsExactly(wanted);
+                .containsExactly(configuration);
         Awaitility.await("the manifest and its checksum")
-                .atMost(MADE_MAX)
+                .atMost(REPORT_TIMEOUT)
                 .until(() -> keys().stream().anyMatch(key -> key.endsWith("manifest.checksum")));
         String data = keys().stream().filter(key -> key.endsWith(".gz")).findAny().orElseThrow();
         try (GZIPInputStream lines = new GZIPInputStream(new ByteArrayInputStream(get(data)))) {

@@ -2,7 +2,7 @@ package io.cyxcloud.infra.e2e;
 
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.infra.config.ConfigLoader;
-import io.cyxcloud.infra.pki.ClusterAuthority;
+import io.cyxcloud.infra.pki.CertificateAuthority;
 import io.cyxcloud.infra.process.ChildProcess;
 import io.cyxcloud.infra.roles.RoleKind;
 import io.cyxcloud.shardstore.protocol.PeerIdentity;
@@ -19,17 +19,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A storage node in its own process that joins a running cluster. Others reach it through a {@link Relay}, because its localhost resolves to a different address. Not thread-safe.
+ * A storage node in its own process that joins a running cluster. Others reach it through a {@link PartitionableTcpProxy}, because its localhost resolves to a different address. Not thread-safe.
  */
 final class JoinedNode implements AutoCloseable {
     private static final long CAPACITY_BYTES = 4L << 30;
     private static final String ORIGIN = "test";
-    private static final String OWN = "127.0.0.2";
+    private static final String BIND_ADDRESS = "127.0.0.2";
 
     private final String id;
-    private final Path folder;
+    private final Path directory;
     private final ConfigLoader config;
-    private final Relay relay;
+    private final PartitionableTcpProxy relay;
     private @Nullable ChildProcess process;
 
     /**
@@ -38,15 +38,15 @@ final class JoinedNode implements AutoCloseable {
  */
     JoinedNode(TestCluster cluster, Path data, String datacenter, String id) throws IOException {
         this.id = id;
-        this.folder = data.resolve("joined").resolve(id);
+        this.directory = data.resolve("joined").resolve(id);
         int port = freePort();
         this.relay =
-                new Relay(
+                new PartitionableTcpProxy(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
-                        new InetSocketAddress(InetAddress.ofLiteral(OWN), port));
+                        new InetSocketAddress(InetAddress.ofLiteral(BIND_ADDRESS), port));
         TlsFiles tls =
-                ClusterAuthority.openOrCreate(data.resolve("pki"), Clock.systemUTC())
-                        .issueOnce(new PeerIdentity(PeerRole.NODE, id), List.of());
+                CertificateAuthority.openOrCreate(data.resolve("pki"), Clock.systemUTC())
+                        .issueIfAbsent(new PeerIdentity(PeerRole.NODE, id), List.of());
         this.config =
                 cluster.roles()
                         .configuration(cluster.nodeNames().getFirst())
@@ -57,15 +57,15 @@ final class JoinedNode implements AutoCloseable {
                         .set("node.dataDir", shards().toString(), ORIGIN)
                         .set("tls.certificate", tls.certificate().toString(), ORIGIN)
                         .set("tls.key", tls.key().toString(), ORIGIN);
-        Files.createDirectories(folder);
-        Files.writeString(hosts(), OWN + " localhost\n");
+        Files.createDirectories(directory);
+        Files.writeString(hosts(), BIND_ADDRESS + " localhost\n");
     }
 
     String id() {
         return id;
     }
 
-    Relay relay() {
+    PartitionableTcpProxy relay() {
         return relay;
     }
 
@@ -80,8 +80,8 @@ final class JoinedNode implements AutoCloseable {
     /**
  * Starts the node with only the given amount of free capacity.
  */
-    void startAlmostFull(long roomBytes) throws IOException {
-        start(usedBytes() + roomBytes);
+    void startAlmostFull(long headroomBytes) throws IOException {
+        start(usedBytes() + headroomBytes);
     }
 
     /**
@@ -96,11 +96,11 @@ final class JoinedNode implements AutoCloseable {
  * Returns the node's data directory.
  */
     Path shards() {
-        return folder.resolve("shards");
+        return directory.resolve("shards");
     }
 
     private void start(long capacityBytes) throws IOException {
-        Path file = folder.resolve("node.yaml");
+        Path file = directory.resolve("node.yaml");
         Files.writeString(
                 file,
                 config.copy().set("node.capacity", String.valueOf(capacityBytes), ORIGIN).toYaml());
@@ -108,14 +108,14 @@ final class JoinedNode implements AutoCloseable {
                 ChildProcess.start(
                         new ChildProcess.Spec(
                                 id,
-                                ShortLives.flags(RoleKind.NODE, "-Djdk.net.hosts.file=" + hosts()),
+                                ShortLivedJvmFlags.flags(RoleKind.NODE, "-Djdk.net.hosts.file=" + hosts()),
                                 List.of("node", "--config", file.toString()),
-                                folder.resolve("node.log"),
-                                folder.resolve("node.pid")));
+                                directory.resolve("node.log"),
+                                directory.resolve("node.pid")));
     }
 
     private Path hosts() {
-        return folder.resolve("hosts");
+        return directory.resolve("hosts");
     }
 
     private long usedBytes() throws IOException {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs each role in its own process and kills each with SIGKILL while clients write. Every write acknowledged with 200 must survive byte for byte, and no partial object may be listed. Nodes then fail permanently; see {@link LostNodes}.
+ * Runs each role in its own process and kills each with SIGKILL while clients write. Every write acknowledged with 200 must survive byte for byte, and no partial object may be listed. Nodes then fail permanently; see {@link NodeLossScenario}.
  * 
  * <p>The default is seven nodes and class COMPACT, because each process costs seconds of CPU. Use {@code -Dnodes=18} for class STANDARD. With {@code -Dprocesses=false}, nodes are stopped and nothing is killed.
  */
@@ -52,33 +52,33 @@ class KillIT {
     private final Map<String, Integer> acknowledged = new ConcurrentHashMap<>();
     private final Map<String, Integer> attempted = new ConcurrentHashMap<>();
     private final AtomicInteger names = new AtomicInteger();
-    private final AtomicInteger cut = new AtomicInteger();
+    private final AtomicInteger failedCount = new AtomicInteger();
     private final AtomicBoolean done = new AtomicBoolean();
 
     @Test
-    void whatWasAcknowledgedSurvivesEveryKill(@TempDir Path folder) throws Exception {
+    void acknowledgedWritesSurviveEveryKill(@TempDir Path directory) throws Exception {
         long seed = Long.getLong("seed", System.nanoTime());
         System.out.println("KillIT seed: " + seed);
         Random random = new Random(seed);
-        Path data = folder.resolve("data");
+        Path data = directory.resolve("data");
         try (TestCluster cluster =
                         TestCluster.start(
                                 data,
                                 "dev.processes=" + PROCESSES,
-                                "dev.javaFlags=" + String.join(",", ShortLives.FLAGS),
+                                "dev.javaFlags=" + String.join(",", ShortLivedJvmFlags.FLAGS),
                                 "dev.restart=false",
                                 "dev.nodes=" + NODES,
                                 // A kill may interrupt a shard push. Uncommitted data is deleted after the lease; a committed chunk reports the missing shard after the history window.
                                 "ingest.lease=60s",
                                 "placement.horizon=10s",
-                                "repair.grace=" + LostNodes.GRACE_MS + "ms");
-                Objects objects = new Objects(cluster, BUCKET, ATTEMPTS_MAX);
-                Objects once = new Objects(cluster, BUCKET)) {
+                                "repair.grace=" + NodeLossScenario.GRACE_MS + "ms");
+                TestBucketClient objects = new TestBucketClient(cluster, BUCKET, ATTEMPTS_MAX);
+                TestBucketClient once = new TestBucketClient(cluster, BUCKET)) {
             objects.createBucket();
             cluster.awaitHealthy(NODES);
             List<String> nodes = cluster.nodeNames();
             String node = nodes.get(random.nextInt(nodes.size()));
-            Counter counter = new Counter(objects, COUNTER, CLASS.name());
+            ConditionalCounter counter = new ConditionalCounter(objects, COUNTER, CLASS.name());
             Stream<Runnable> work =
                     Stream.concat(
                             IntStream.range(0, WRITERS)
@@ -103,15 +103,15 @@ class KillIT {
             }
             cluster.awaitHealthy(NODES);
             System.out.println(
-                    acknowledged.size() + " writes acknowledged, " + cut + " rejected or interrupted");
+                    acknowledged.size() + " writes acknowledged, " + failedCount + " rejected or interrupted");
             counter.check(objects);
             objects.delete(COUNTER);
             check(objects);
             if (PROCESSES) {
-                raiseNoFalseAlarm(cluster, node, random);
+                assertNoFalseSuspicion(cluster, node, random);
             }
-            try (LostNodes lost = new LostNodes(cluster, data, BUCKET, Map.copyOf(acknowledged))) {
-                lost.dieForGood(CLASS, random);
+            try (NodeLossScenario lost = new NodeLossScenario(cluster, data, BUCKET, Map.copyOf(acknowledged))) {
+                lost.failPermanently(CLASS, random);
             }
         }
     }
@@ -120,16 +120,16 @@ class KillIT {
         return PROCESSES ? List.of("gateway", "broker", node, "placement") : List.of();
     }
 
-    private static void raiseNoFalseAlarm(TestCluster cluster, String node, Random random)
+    private static void assertNoFalseSuspicion(TestCluster cluster, String node, Random random)
             throws Exception {
-        FalseAlarms alarms = new FalseAlarms(cluster, new ProcessFaults(cluster.roles(), random));
-        alarms.pauseANode(node);
+        FalseSuspicionScenario alarms = new FalseSuspicionScenario(cluster, new ProcessFaults(cluster.roles(), random));
+        alarms.pauseNode(node);
         if (CLASS.equals(StorageClass.STANDARD)) {
-            alarms.pauseTheBroker(BROKER_SECONDS);
+            alarms.pauseBroker(BROKER_SECONDS);
         }
     }
 
-    private void check(Objects objects) {
+    private void check(TestBucketClient objects) {
         List<String> listed = // Some partitions may recover later than those that were written to.
                 Awaitility.await("all partitions respond")
                         .atMost(RECOVERY_MAX)
@@ -140,7 +140,7 @@ class KillIT {
         for (String key : listed) {
             assertThat(objects.get(key))
                     .as(key)
-                    .isEqualTo(Objects.content(key, attempted.getOrDefault(key, -1)));
+                    .isEqualTo(TestBucketClient.content(key, attempted.getOrDefault(key, -1)));
         }
     }
 
@@ -154,22 +154,22 @@ class KillIT {
     /**
  * Waits for the gateway, because immediate retries would take CPU from the restarting process.
  */
-    private void noteCut(Objects client) {
-        cut.incrementAndGet();
-        Awaitility.await("a gateway").atMost(RECOVERY_MAX).until(client::isListenedTo);
+    private void awaitGatewayAfterFailure(TestBucketClient client) {
+        failedCount.incrementAndGet();
+        Awaitility.await("a gateway").atMost(RECOVERY_MAX).until(client::isGatewayListening);
     }
 
-    private void count(Counter counter, Objects reader, Objects writer) {
+    private void count(ConditionalCounter counter, TestBucketClient reader, TestBucketClient writer) {
         while (!done.get()) {
             try {
-                counter.raise(reader, writer);
+                counter.increment(reader, writer);
             } catch (CompletionException unreadable) {
-                noteCut(reader);
+                awaitGatewayAfterFailure(reader);
             }
         }
     }
 
-    private void write(Objects objects, int writer) {
+    private void write(TestBucketClient objects, int writer) {
         Random random = new Random(writer);
         while (!done.get()) {
             String key = "w" + writer + "/" + names.incrementAndGet();
@@ -178,8 +178,8 @@ class KillIT {
             try {
                 objects.put(key, size, CLASS.name());
                 acknowledged.put(key, size);
-            } catch (CompletionException refusedOrCut) {
-                noteCut(objects); // The write may still have succeeded, in which case it must be complete.
+            } catch (CompletionException failed) {
+                awaitGatewayAfterFailure(objects); // The write may still have succeeded, in which case it must be complete.
             }
         }
     }

@@ -29,18 +29,18 @@ import software.amazon.awssdk.services.s3.S3AsyncClient;
  * Writes and reads an object larger than 2 GiB through a gateway with less than 512 MiB each of heap and direct memory. With {@code -Plong} the object has 5 GiB, the maximum size of a PUT.
  */
 class LargeObjectIT {
-    private static final Duration START_MAX = Duration.ofMinutes(2);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
     private static final long SIZE = Long.getLong("large.mib", 2_100) << 20;
 
     @Test
-    void gibibytesPassThroughBoundedMemory(@TempDir Path folder) throws Exception {
+    void gibibytesPassThroughBoundedMemory(@TempDir Path directory) throws Exception {
         int port = freePort();
         try (TestCluster cluster =
-                        TestCluster.start(folder.resolve("data"), "dev.nodeCapacity=8GiB");
-                ChildProcess gateway = gateway(cluster, port, folder);
+                        TestCluster.start(directory.resolve("data"), "dev.nodeCapacity=8GiB");
+                ChildProcess gateway = gateway(cluster, port, directory);
                 S3AsyncClient s3 = cluster.client(URI.create("http://127.0.0.1:" + port));
                 ExecutorService reader = Executors.newSingleThreadExecutor()) {
-            await().atMost(START_MAX).until(() -> TestCluster.listens(port));
+            await().atMost(START_TIMEOUT).until(() -> TestCluster.isListening(port));
             s3.createBucket(b -> b.bucket("large")).join();
             var sent = new CheckedInputStream(new Pattern(SIZE), new CRC32C());
             s3.putObject(
@@ -74,9 +74,9 @@ class LargeObjectIT {
     /**
  * Starts a gateway in its own process with the standard memory limits.
  */
-    private static ChildProcess gateway(TestCluster cluster, int port, Path folder)
+    private static ChildProcess gateway(TestCluster cluster, int port, Path directory)
             throws IOException {
-        Path config = folder.resolve("gateway.yaml");
+        Path config = directory.resolve("gateway.yaml");
         Files.writeString(
                 config,
                 cluster.roles()
@@ -90,8 +90,8 @@ class LargeObjectIT {
                         "bounded-gateway",
                         RoleKind.GATEWAY.javaFlags(),
                         List.of(RoleKind.GATEWAY.command(), "--config", config.toString()),
-                        folder.resolve("gateway.log"),
-                        folder.resolve("gateway.pid")));
+                        directory.resolve("gateway.log"),
+                        directory.resolve("gateway.pid")));
     }
 
     private static int freePort() throws IOException {
@@ -106,10 +106,10 @@ class LargeObjectIT {
     private static final class Pattern extends InputStream {
         private final byte[] bytes = new byte[1 << 16];
         private final ByteBuffer block = ByteBuffer.wrap(bytes);
-        private long left;
+        private long remaining;
 
         Pattern(long size) {
-            left = size;
+            remaining = size;
             new Random(size).nextBytes(bytes);
         }
 
@@ -121,15 +121,15 @@ class LargeObjectIT {
 
         @Override
         public int read(byte[] into, int offset, int length) {
-            if (left == 0) {
+            if (remaining == 0) {
                 return -1;
             }
             if (!block.hasRemaining()) {
-                block.clear().putLong(0, left);
+                block.clear().putLong(0, remaining);
             }
-            int count = (int) Math.min(left, Math.min(length, block.remaining()));
+            int count = (int) Math.min(remaining, Math.min(length, block.remaining()));
             block.get(into, offset, count);
-            left -= count;
+            remaining -= count;
             return count;
         }
     }

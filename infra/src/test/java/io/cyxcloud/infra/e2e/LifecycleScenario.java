@@ -18,7 +18,7 @@ import software.amazon.awssdk.services.s3.model.ObjectVersion;
  * Tests bucket lifecycle rules in a cluster whose lifecycle day lasts one second.
  */
 record LifecycleScenario(S3AsyncClient s3, String bucket) {
-    private static final Duration GONE_MAX = Duration.ofSeconds(60);
+    private static final Duration EXPIRY_TIMEOUT = Duration.ofSeconds(60);
 
     /**
  * Checks that an object, its noncurrent version, its delete marker and an incomplete upload all expire.
@@ -51,13 +51,13 @@ record LifecycleScenario(S3AsyncClient s3, String bucket) {
                                 .join()
                                 .abortRuleId())
                 .isEqualTo("short lived");
-        await().atMost(GONE_MAX)
+        await().atMost(EXPIRY_TIMEOUT)
                 .untilAsserted(() -> {
-                    var left = s3.listObjectVersions(b -> b.bucket(bucket)).join();
-                    assertThat(left.versions())
+                    var remaining = s3.listObjectVersions(b -> b.bucket(bucket)).join();
+                    assertThat(remaining.versions())
                             .extracting(ObjectVersion::key)
                             .containsExactly("kept/a");
-                    assertThat(left.deleteMarkers()).isEmpty();
+                    assertThat(remaining.deleteMarkers()).isEmpty();
                     assertThat(s3.listMultipartUploads(b -> b.bucket(bucket)).join().uploads())
                             .isEqualTo(List.of());
                 });

@@ -14,8 +14,8 @@ import io.cyxcloud.events.usage.Day;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.infra.roles.RootCredentials;
-import io.cyxcloud.infra.usage.Statements;
-import io.cyxcloud.infra.usage.core.Statement;
+import io.cyxcloud.infra.usage.UsageStatements;
+import io.cyxcloud.infra.usage.core.UsageStatement;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
@@ -62,7 +62,7 @@ class LimitsIT {
             KafkaAccess kafka = KafkaAccess.of(cluster.roles().ports().bootstrapServers());
             new AsOfTagsScenario(alice, http, cluster.endpoint(), "z-plain").run(false);
             new AsOfTagsScenario(alice, http, cluster.endpoint(), "z-versioned").run(true);
-            usageCoversEveryDay(new Statements(kafka));
+            usageCoversEveryDay(new UsageStatements(kafka));
             createBuckets(kafka, root, RootCredentials.OWNER_ID, NAMES);
             listingsAreComplete(root);
             assertThat(names(alice.listBuckets().join())).containsExactly("z-plain", "z-versioned");
@@ -80,14 +80,14 @@ class LimitsIT {
         }
     }
 
-    private static void usageCoversEveryDay(Statements statements) throws IOException {
+    private static void usageCoversEveryDay(UsageStatements statements) throws IOException {
         long nowMs = System.currentTimeMillis();
         long laterMs = nowMs + Duration.ofDays(70).toMillis();
         YearMonth month = YearMonth.from(Instant.ofEpochMilli(nowMs).atZone(ZoneOffset.UTC));
-        assertThat(statements.open(month, laterMs))
-                .extracting(Statement::day)
+        assertThat(statements.provisional(month, laterMs))
+                .extracting(UsageStatement::day)
                 .contains(Day.of(nowMs));
-        List<Statement> closed = new ArrayList<>();
+        List<UsageStatement> closed = new ArrayList<>();
         statements.closeDue(laterMs, closed::add);
         assertThat(closed).hasSizeGreaterThanOrEqualTo(69);
         assertThat(statements.due(laterMs)).isEmpty();
@@ -96,7 +96,7 @@ class LimitsIT {
     /** Appends the commands directly: as S3 requests they would take minutes. */
     private static void createBuckets(
             KafkaAccess kafka, S3AsyncClient root, String owner, List<String> names) {
-        try (EventLog log = new EventLog(kafka, "limits", EventLog.Limits.PATIENT)) {
+        try (EventLog log = new EventLog(kafka, "limits", EventLog.Limits.BACKGROUND)) {
             names.stream()
                     .map(name ->
                             log.append(
@@ -152,7 +152,7 @@ class LimitsIT {
         Awaitility.await()
                 .atMost(WAIT_MAX)
                 .until(() ->
-                        console.ask(http, "status").path("stored").path("buckets").asInt()
+                        console.getJson(http, "status").path("stored").path("buckets").asInt()
                                 == BUCKET_COUNT + 2);
         long thenMs = System.currentTimeMillis();
         List<String> expected = new ArrayList<>(NAMES.subList(98_500, BUCKET_COUNT));
@@ -170,7 +170,7 @@ class LimitsIT {
         List<String> names = new ArrayList<>();
         String after = "many-098499";
         while (!after.isEmpty()) {
-            JsonNode page = console.ask(http, "buckets?after=" + after + more);
+            JsonNode page = console.getJson(http, "buckets?after=" + after + more);
             names.addAll(page.get("buckets").findValuesAsText("name"));
             after = page.get("next").asText();
         }
@@ -245,7 +245,7 @@ class LimitsIT {
     }
 
     private String command(String... arguments) {
-        return Commands.said(
+        return Commands.output(
                 Stream.concat(Stream.of(arguments), Stream.of("--data", data.toString()))
                         .toArray(String[]::new));
     }

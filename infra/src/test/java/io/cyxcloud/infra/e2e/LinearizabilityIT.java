@@ -2,8 +2,8 @@ package io.cyxcloud.infra.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.infra.linearizability.Answer;
-import io.cyxcloud.infra.linearizability.Checker;
+import io.cyxcloud.infra.linearizability.CallResult;
+import io.cyxcloud.infra.linearizability.LinearizabilityChecker;
 import io.cyxcloud.infra.linearizability.Operation;
 import io.cyxcloud.infra.roles.RoleKind;
 import java.net.URI;
@@ -45,25 +45,25 @@ class LinearizabilityIT {
     /**
  * Longest allowed outage after a metadata instance fails. Broker faults have their own limit.
  */
-    private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
+    private static final Duration OUTAGE_MAX = Duration.ofSeconds(10);
 
     private static final Duration RECOVERY_MAX = Duration.ofSeconds(60);
     private static final Logger LOG = LoggerFactory.getLogger(LinearizabilityIT.class);
 
     private final RegisterHistory history = new RegisterHistory(KEYS);
-    private final CountDownLatch over = new CountDownLatch(1);
-    private final AtomicReference<@Nullable Throwable> died = new AtomicReference<>();
-    private final List<String> silences = new ArrayList<>();
-    private long longestSilenceNs;
+    private final CountDownLatch finished = new CountDownLatch(1);
+    private final AtomicReference<@Nullable Throwable> clientFailure = new AtomicReference<>();
+    private final List<String> outages = new ArrayList<>();
+    private long longestOutageNs;
 
     @Test
-    void metadataIsLinearizableWhateverIsKilledOrPaused(@TempDir Path folder) throws Exception {
+    void metadataIsLinearizableWhateverIsKilledOrPaused(@TempDir Path directory) throws Exception {
         long seed = Long.getLong("seed", System.nanoTime());
         System.out.println("LinearizabilityIT seed: " + seed);
         Random random = new Random(seed);
         try (TestCluster cluster =
                         TestCluster.start(
-                                folder.resolve("data"),
+                                directory.resolve("data"),
                                 "dev.brokers=3",
                                 "dev.placements=" + INSTANCES,
                                 "dev.gateways=2",
@@ -82,13 +82,13 @@ class LinearizabilityIT {
                 clients.add(
                         Thread.ofPlatform()
                                 .uncaughtExceptionHandler(
-                                        (_, failure) -> died.compareAndSet(null, failure))
+                                        (_, failure) -> clientFailure.compareAndSet(null, failure))
                                 .start(() -> work(client)));
             }
             try {
-                disturb(new ProcessFaults(cluster.roles(), random), group, random);
+                injectFaults(new ProcessFaults(cluster.roles(), random), group, random);
             } finally {
-                over.countDown();
+                finished.countDown();
                 for (Thread client : clients) {
                     client.join();
                 }
@@ -96,12 +96,12 @@ class LinearizabilityIT {
             new RegisterClient(CLIENTS, gateways, BUCKET, history, seed).readAll();
             gateways.forEach(S3AsyncClient::close);
         }
-        assertThat(died.get()).as("uncaught client failure").isNull();
+        assertThat(clientFailure.get()).as("uncaught client failure").isNull();
         check(seed);
     }
 
     private void work(RegisterClient client) {
-        while (over.getCount() > 0) {
+        while (finished.getCount() > 0) {
             client.step();
         }
     }
@@ -109,20 +109,20 @@ class LinearizabilityIT {
     /**
  * Injects faults into one instance and one broker at a time, until the time is up.
  */
-    private void disturb(ProcessFaults faults, PlacementGroup group, Random random)
+    private void injectFaults(ProcessFaults faults, PlacementGroup group, Random random)
             throws Exception {
         long endNs = System.nanoTime() + Duration.ofSeconds(SECONDS).toNanos();
-        pass(3);
+        waitSeconds(3);
         for (int round = 0; ; round++) {
             String killed = faults.anyOf(RoleKind.PLACEMENT);
-            killAnInstance(faults, killed);
+            killInstance(faults, killed);
             // The other instances own all partitions until the restarted one has warmed up.
             String owner = faults.anyOtherThan(killed, RoleKind.PLACEMENT);
-            pauseAnInstance(faults, owner, pauseSeconds(round, random));
+            pauseInstance(faults, owner, pauseSeconds(round, random));
             if (round % 2 == 0) {
-                loseTheCoordinatorSilently(faults, group);
+                freezeCoordinator(faults, group);
             } else {
-                pauseABroker(faults, 1 + random.nextInt(15));
+                pauseBroker(faults, 1 + random.nextInt(15));
             }
             String broker = faults.anyOf(RoleKind.BROKER);
             faults.kill(broker);
@@ -145,31 +145,31 @@ class LinearizabilityIT {
         };
     }
 
-    private void killAnInstance(ProcessFaults faults, String victim) throws Exception {
+    private void killInstance(ProcessFaults faults, String victim) throws Exception {
         long atNs = System.nanoTime();
         faults.kill(victim);
         faults.start(victim);
-        pass(10);
-        silence("killed " + victim, atNs);
+        waitSeconds(10);
+        recordOutage("killed " + victim, atNs);
     }
 
     /**
  * Pauses an instance beyond its session timeout, so that it has lost its partitions when it resumes.
  */
-    private void pauseAnInstance(ProcessFaults faults, String victim, int seconds)
+    private void pauseInstance(ProcessFaults faults, String victim, int seconds)
             throws Exception {
         long atNs = System.nanoTime();
         faults.pause(victim);
-        pass(seconds);
-        faults.wake(victim);
-        pass(2);
-        silence("paused " + victim + " for " + seconds + " s", atNs);
+        waitSeconds(seconds);
+        faults.resume(victim);
+        waitSeconds(2);
+        recordOutage("paused " + victim + " for " + seconds + " s", atNs);
     }
 
     /**
  * Freezes the group coordinator at the worst time: while a rejoining instance waits for a response that another instance is delaying. The coordinator closes no connections and resumes only after the group has recovered without it.
  */
-    private void loseTheCoordinatorSilently(ProcessFaults faults, PlacementGroup group)
+    private void freezeCoordinator(ProcessFaults faults, PlacementGroup group)
             throws Exception {
         String joining = faults.anyOf(RoleKind.PLACEMENT);
         String late = faults.anyOtherThan(joining, RoleKind.PLACEMENT);
@@ -177,24 +177,24 @@ class LinearizabilityIT {
         faults.pause(joining);
         group.awaitStable(INSTANCES - 1);
         faults.pause(late);
-        faults.wake(joining);
+        faults.resume(joining);
         String victim = group.awaitRebalance();
         faults.pause(victim);
         try {
-            faults.wake(late);
+            faults.resume(late);
             awaitWrites("lost " + victim);
             group.awaitStable(INSTANCES);
         } finally {
-            faults.wake(victim);
+            faults.resume(victim);
         }
         awaitWrites("woke " + victim);
     }
 
-    private void pauseABroker(ProcessFaults faults, int seconds) throws Exception {
+    private void pauseBroker(ProcessFaults faults, int seconds) throws Exception {
         String victim = faults.anyOf(RoleKind.BROKER);
         faults.pause(victim);
-        pass(seconds);
-        faults.wake(victim);
+        waitSeconds(seconds);
+        faults.resume(victim);
         awaitWrites("woke " + victim + " after " + seconds + " s");
     }
 
@@ -206,48 +206,48 @@ class LinearizabilityIT {
         Awaitility.await(after + ": a write of every key")
                 .atMost(RECOVERY_MAX)
                 .until(() -> history.keys().stream().allMatch(key -> isWritten(key, fromNs)));
-        note(after, System.nanoTime() - fromNs);
+        logOutage(after, System.nanoTime() - fromNs);
     }
 
     private boolean isWritten(String key, long fromNs) {
         return history.of(key).stream()
-                .anyMatch(one -> one.startNs() > fromNs && one.answer() instanceof Answer.Done);
+                .anyMatch(one -> one.startNs() > fromNs && one.response() instanceof CallResult.Done);
     }
 
-    private void pass(int seconds) throws InterruptedException {
-        if (over.await(seconds, TimeUnit.SECONDS)) {
+    private void waitSeconds(int seconds) throws InterruptedException {
+        if (finished.await(seconds, TimeUnit.SECONDS)) {
             throw new IllegalStateException("over");
         }
     }
 
-    private void silence(String what, long fromNs) {
-        long silenceNs = history.longestSilenceNs(fromNs, System.nanoTime());
-        longestSilenceNs = Math.max(longestSilenceNs, silenceNs);
-        note(what, silenceNs);
+    private void recordOutage(String fault, long fromNs) {
+        long outageNs = history.longestOutageNs(fromNs, System.nanoTime());
+        longestOutageNs = Math.max(longestOutageNs, outageNs);
+        logOutage(fault, outageNs);
     }
 
-    private void note(String what, long silenceNs) {
-        silences.add("%s: %.1f s".formatted(what, silenceNs / 1e9));
-        LOG.info("{}", silences.getLast());
+    private void logOutage(String fault, long outageNs) {
+        outages.add("%s: %.1f s".formatted(fault, outageNs / 1e9));
+        LOG.info("{}", outages.getLast());
     }
 
     private void check(long seed) throws Exception {
         System.out.println(
-                "%d responses, %d unknown outcomes; longest outage of any key: %s".formatted(history.count() - history.unknownCount(), history.unknownCount(), silences));
+                "%d responses, %d unknown outcomes; longest outage of any key: %s".formatted(history.count() - history.unknownCount(), history.unknownCount(), outages));
         Path file = Path.of("target", "linearizability-" + seed + ".txt");
         history.write(file);
         for (String key : history.keys()) {
             Collection<Operation> operations = history.of(key);
-            if (!Checker.isLinearizable(operations)) {
+            if (!LinearizabilityChecker.isLinearizable(operations)) {
                 StringBuilder anomaly = new StringBuilder();
-                Checker.shortestAnomaly(operations)
+                LinearizabilityChecker.shortestAnomaly(operations)
                         .forEach(one -> anomaly.append("\n  ").append(one));
                 throw new AssertionError(
                         "seed %d, %s is not linearizable, all in %s:%s"
                                 .formatted(seed, key, file, anomaly));
             }
         }
-        assertThat(Duration.ofNanos(longestSilenceNs)).as("seed %d", seed).isLessThan(SILENCE_MAX);
+        assertThat(Duration.ofNanos(longestOutageNs)).as("seed %d", seed).isLessThan(OUTAGE_MAX);
         assertThat(history.count()).as("operations").isGreaterThan(OPERATIONS_MIN);
     }
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks that class LOCAL on 17 nodes rebuilds a lost node's shards from their local groups. One of the three datacenters then fails; see {@link LostDatacenter}.
+ * Checks that class LOCAL on 17 nodes rebuilds a lost node's shards from their local groups. One of the three datacenters then fails; see {@link DatacenterLossScenario}.
  */
 class LocalClassIT {
     /**
@@ -27,44 +27,44 @@ class LocalClassIT {
     private static final int FOUR_CHUNKS = 4_000_000;
 
     @Test
-    void aLostNodesShardsAreRebuiltOfSixOthers(@TempDir Path folder) throws Exception {
-        Path data = folder.resolve("data");
+    void rebuildsLostShardsFromLocalGroup(@TempDir Path directory) throws Exception {
+        Path data = directory.resolve("data");
         try (TestCluster cluster =
                         TestCluster.start(
                                 data, "dev.nodes=17", "dev.datacenters=3", "repair.grace=1s");
-                Objects objects = new Objects(cluster, "local")) {
+                TestBucketClient objects = new TestBucketClient(cluster, "local")) {
             objects.createBucket();
             cluster.awaitHealthy(17);
             objects.put("a", FOUR_CHUNKS, "LOCAL");
-            ChunkWords words = new ChunkWords(cluster);
-            Set<ChunkId> chunks = words.placed("LOCAL");
-            words.await(chunks, "fully redundant", ChunkComplete.class::isInstance);
+            ChunkEventLog chunkEvents = new ChunkEventLog(cluster);
+            Set<ChunkId> chunks = chunkEvents.placed("LOCAL");
+            chunkEvents.await(chunks, "fully redundant", ChunkComplete.class::isInstance);
 
-            ChunkPlaced first = words.placements("LOCAL").getFirst();
+            ChunkPlaced first = chunkEvents.placements("LOCAL").getFirst();
             NodeId victim = first.nodes().getFirst();
             cluster.stopNode(victim.value());
-            assertIsRead(objects); // Read immediately, before the failure is detected.
-            words.awaitAny(chunks, "one shard missing", ChunkDegraded.class::isInstance);
-            words.await(chunks, "fully redundant without the node", ChunkComplete.class::isInstance);
+            assertReadable(objects); // Read immediately, before the failure is detected.
+            chunkEvents.awaitAny(chunks, "one shard missing", ChunkDegraded.class::isInstance);
+            chunkEvents.await(chunks, "fully redundant without the node", ChunkComplete.class::isInstance);
 
             ShardId lost = new ShardId(first.chunk(), 0);
             Awaitility.await("its first shard rebuilt")
                     .atMost(Duration.ofSeconds(30))
                     .until(() ->
-                            words.relocated(chunks).stream()
+                            chunkEvents.relocated(chunks).stream()
                                     .anyMatch(moved -> moved.shard().equals(lost)));
-            assertThat(words.relocated(chunks))
+            assertThat(chunkEvents.relocated(chunks))
                     .allSatisfy(moved -> {
                         assertThat(moved.to()).isNotEqualTo(victim);
                         assertThat(moved.sources()).isEqualTo(sources(moved.shard().index()));
                     });
-            assertIsRead(objects);
-            new LostDatacenter(cluster, data).go(objects, victim.value());
+            assertReadable(objects);
+            new DatacenterLossScenario(cluster, data).run(objects, victim.value());
         }
     }
 
-    private static void assertIsRead(Objects objects) {
-        assertThat(objects.get("a")).isEqualTo(Objects.content("a", FOUR_CHUNKS));
+    private static void assertReadable(TestBucketClient objects) {
+        assertThat(objects.get("a")).isEqualTo(TestBucketClient.content("a", FOUR_CHUNKS));
     }
 
     /**

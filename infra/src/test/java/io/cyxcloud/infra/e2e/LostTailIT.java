@@ -13,7 +13,7 @@ import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
-import io.cyxcloud.infra.process.FolderTree;
+import io.cyxcloud.infra.process.DirectoryTree;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,7 +69,7 @@ class LostTailIT {
         report = directory.resolve("lost.jsonl");
         files = new BrokerLogFiles(data);
         startCluster();
-        try (Objects objects = objects()) {
+        try (TestBucketClient objects = objects()) {
             objects.createBucket();
             putAll(objects, OLD_BYTES);
         }
@@ -86,12 +86,12 @@ class LostTailIT {
         assertThat(run(0, "log", "reconcile")).contains("No loss was detected");
         awaitCommitted(OBJECTS);
         var before = files.sizes("cyx.object-commands", "cyx.object-events", OBJECT_CHANGELOG);
-        try (Objects objects = objects()) {
+        try (TestBucketClient objects = objects()) {
             putAll(objects, NEW_BYTES);
         }
         cluster.close();
         long overwrittenMs = System.currentTimeMillis();
-        FolderTree.delete(data.resolve("state")); // as after kill -9
+        DirectoryTree.delete(data.resolve("state")); // as after kill -9
         files.truncate(before);
         startCluster();
 
@@ -114,8 +114,8 @@ class LostTailIT {
         run(0, "user", "create", "alice");
         JsonNode key =
                 new ObjectMapper().readTree(run(0, "user", "key", "create", "alice", "--json"));
-        try (Objects objects = objects();
-                Objects alice = objectsOf(key)) {
+        try (TestBucketClient objects = objects();
+                TestBucketClient alice = objectsOf(key)) {
             await("the new key")
                     .untilAsserted(
                             () -> assertThatCode(alice::createBucket).doesNotThrowAnyException());
@@ -138,7 +138,7 @@ class LostTailIT {
             assertAllHave(OLD_BYTES);
             await("the gateway to reject the lost key")
                     .untilAsserted(() ->
-                            assertThat(Objects.refusal(alice::keys).awsErrorDetails().errorCode())
+                            assertThat(TestBucketClient.rejection(alice::keys).awsErrorDetails().errorCode())
                                     .isEqualTo("InvalidAccessKeyId"));
         }
     }
@@ -148,7 +148,7 @@ class LostTailIT {
     void placementsThatOnlyTheChunkStoreHasAreRestored() throws Exception {
         Map<Path, Long> before = files.sizes("cyx.placements");
         long startedMs = System.currentTimeMillis();
-        try (Objects objects = objects()) {
+        try (TestBucketClient objects = objects()) {
             putAll(objects, OTHER_BYTES);
         }
         await("the chunk folds to commit")
@@ -165,11 +165,11 @@ class LostTailIT {
     @Test
     @Order(4)
     void aChangelogWithoutItsLastCommitMarkerDoesNotBlockStartup() throws Exception {
-        try (Objects objects = objects()) {
+        try (TestBucketClient objects = objects()) {
             putAll(objects, NEW_BYTES);
         }
         cluster.close();
-        FolderTree.delete(data.resolve("state"));
+        DirectoryTree.delete(data.resolve("state"));
         files.truncateLastBatch(OBJECT_CHANGELOG);
         startCluster();
 
@@ -180,7 +180,7 @@ class LostTailIT {
     @Test
     @Order(5)
     void anInterruptedReconciliationIsFinishedAtStartupAndDeletionResumes() throws Exception {
-        try (EventLog log = new EventLog(kafka(), "test", EventLog.Limits.PROMPT)) {
+        try (EventLog log = new EventLog(kafka(), "test", EventLog.Limits.LOW_LATENCY)) {
             log.append(Topics.LOG_INTEGRITY, RecordKeys.ofText("test"), new ReconcileStarted(4, 0))
                     .get();
         }
@@ -188,11 +188,11 @@ class LostTailIT {
         startCluster();
 
         awaitHealthy();
-        Garbage garbage = new Garbage(kafka());
+        GarbageChecker garbage = new GarbageChecker(kafka());
         await("old and lost versions to be deleted").until(garbage::isCollected);
         garbage.assertNothingLiveWasDeleted();
         assertAllHave(NEW_BYTES);
-        assertThat(new AuditCommand(data).differences("--deep")).isEmpty();
+        assertThat(new VerifyRunner(data).differences("--deep")).isEmpty();
         run(0, "log", "export", "--to", data.resolve("export").toString());
     }
 
@@ -259,33 +259,33 @@ class LostTailIT {
         }
     }
 
-    private static void putAll(Objects objects, int sizeBytes) {
+    private static void putAll(TestBucketClient objects, int sizeBytes) {
         for (int i = 0; i < OBJECTS; i++) {
             objects.put("key-" + i, sizeBytes);
         }
     }
 
     private void assertAllHave(int sizeBytes) {
-        try (Objects objects = objects()) {
+        try (TestBucketClient objects = objects()) {
             assertThat(objects.keys()).hasSize(OBJECTS);
             for (String key : objects.keys()) {
                 assertThat(objects.get(key))
                         .as(key)
                         .hasSize(sizeBytes)
-                        .isEqualTo(Objects.content(key, sizeBytes));
+                        .isEqualTo(TestBucketClient.content(key, sizeBytes));
             }
         }
     }
 
-    private Objects objects() {
-        return new Objects(cluster, BUCKET);
+    private TestBucketClient objects() {
+        return new TestBucketClient(cluster, BUCKET);
     }
 
-    private Objects objectsOf(JsonNode key) {
+    private TestBucketClient objectsOf(JsonNode key) {
         var pair =
                 AwsBasicCredentials.create(
                         key.required("accessKey").asText(), key.required("secret").asText());
-        return new Objects(cluster.endpoint(), StaticCredentialsProvider.create(pair), "alice", 1);
+        return new TestBucketClient(cluster.endpoint(), StaticCredentialsProvider.create(pair), "alice", 1);
     }
 
     private KafkaAccess kafka() {
@@ -299,7 +299,7 @@ class LostTailIT {
     }
 
     private String run(int exitCode, String... arguments) {
-        return Commands.said(
+        return Commands.output(
                 exitCode,
                 Stream.concat(Stream.of(arguments), Stream.of("--data", data.toString()))
                         .toArray(String[]::new));

@@ -52,9 +52,9 @@ final class ManyPartsScenario {
     private static final String KEY = "many";
     private static final int COUNT = UploadPart.NUMBER_MAX;
     private static final int PART_BYTES = 5 << 20;
-    private static final int AT_ONCE = 64;
-    private static final Duration CALL_MAX = Duration.ofSeconds(30);
-    private static final Duration TOLD_MAX = Duration.ofSeconds(30);
+    private static final int CONCURRENCY = 64;
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration EVENT_TIMEOUT = Duration.ofSeconds(30);
 
     private final TestCluster cluster;
     private final S3AsyncClient s3;
@@ -109,28 +109,28 @@ final class ManyPartsScenario {
                             .join()
                             .eTag();
             assertThat(etag).endsWith("-" + COUNT + "\"");
-            awaitTold(events);
+            awaitCommitEvent(events);
         } finally {
             events.closeIdle();
         }
-        isThere();
+        assertObjectReadable();
     }
 
     /**
  * Waits for the commit event, which is the largest possible event.
  */
-    private static void awaitTold(EventTail<ObjectEvent> events) {
-        AtomicBoolean told = new AtomicBoolean();
-        await().atMost(TOLD_MAX)
+    private static void awaitCommitEvent(EventTail<ObjectEvent> events) {
+        AtomicBoolean seen = new AtomicBoolean();
+        await().atMost(EVENT_TIMEOUT)
                 .until(() -> {
                     events.drain((_, _, event) -> {
                         if (event instanceof ObjectCommitted committed
                                 && committed.version().body() instanceof Streamed body
                                 && body.streams().size() == COUNT) {
-                            told.set(true);
+                            seen.set(true);
                         }
                     });
-                    return told.get();
+                    return seen.get();
                 });
     }
 
@@ -146,9 +146,9 @@ final class ManyPartsScenario {
                         cluster.roles().ports().placements().getFirst());
         try (EventLog log =
                         new EventLog(
-                                BrokerLink.access(gateway.kafka()), "it", EventLog.Limits.PROMPT);
-                ExecutorService senders = Executors.newFixedThreadPool(AT_ONCE)) {
-            Metadata metadata = RemoteMetadata.connect(List.of(endpoint), tls, log, CALL_MAX);
+                                BrokerLink.access(gateway.kafka()), "it", EventLog.Limits.LOW_LATENCY);
+                ExecutorService senders = Executors.newFixedThreadPool(CONCURRENCY)) {
+            Metadata metadata = RemoteMetadata.connect(List.of(endpoint), tls, log, CALL_TIMEOUT);
             BucketId id = metadata.bucket(bucket).orElseThrow().bucket();
             List<Future<?>> sent = new ArrayList<>();
             for (int number = 1; number < COUNT; number++) {
@@ -196,7 +196,7 @@ final class ManyPartsScenario {
         return parts;
     }
 
-    private void isThere() {
+    private void assertObjectReadable() {
         long size = (COUNT - 1L) * PART_BYTES + "the end".length();
         assertThat(s3.headObject(b -> b.bucket(bucket).key(KEY)).join().contentLength())
                 .isEqualTo(size);

@@ -36,20 +36,20 @@ final class MetricsScenario {
     private final String bucket;
     private final String address;
 
-    MetricsScenario(Path folder, KafkaAccess kafka, S3AsyncClient s3, String bucket)
+    MetricsScenario(Path directory, KafkaAccess kafka, S3AsyncClient s3, String bucket)
             throws IOException {
         this.kafka = kafka;
         this.s3 = s3;
         this.bucket = bucket;
-        this.address = address(folder);
+        this.address = address(directory);
     }
 
     /**
  * Returns the metrics address of the development cluster in a directory.
  */
-    static String address(Path folder) throws IOException {
+    static String address(Path directory) throws IOException {
         return new ObjectMapper()
-                .readTree(folder.resolve("metrics/dev.json").toFile())
+                .readTree(directory.resolve("metrics/dev.json").toFile())
                 .get(0)
                 .get("targets")
                 .get(0)
@@ -58,9 +58,9 @@ final class MetricsScenario {
 
     void run() throws IOException, InterruptedException {
         try (HttpClient client = HttpClient.newHttpClient()) {
-            assertThat(ask(client, "readyz").body()).isEqualTo("ready\n");
-            assertThat(ask(client, "healthz").statusCode()).isEqualTo(200);
-            String before = ask(client, "metrics").body();
+            assertThat(get(client, "readyz").body()).isEqualTo("ready\n");
+            assertThat(get(client, "healthz").statusCode()).isEqualTo(200);
+            String before = get(client, "metrics").body();
             String requestId =
                     s3.putObject(
                                     b -> b.bucket(bucket).key("counted"),
@@ -72,7 +72,7 @@ final class MetricsScenario {
                     .join();
             Awaitility.await()
                     .untilAsserted(() -> {
-                        String after = ask(client, "metrics").body();
+                        String after = get(client, "metrics").body();
                         for (String operation : new String[] {"put_object", "get_object"}) {
                             String count =
                                     "cyxcloud_s3_requests_seconds_count{operation=\"%s\",outcome=\"done\"}"
@@ -91,9 +91,9 @@ final class MetricsScenario {
                                                 after,
                                                 "cyxcloud_metadata_applied_offset{partition=\"0\",table=\"buckets\"}"))
                                 .isNotNegative();
-                        Exposition told = Exposition.parse(after);
+                        Exposition exposition = Exposition.parse(after);
                         assertThat(DeployedQuery.all())
-                                .flatExtracting(query -> query.unknownNames(told))
+                                .flatExtracting(query -> query.unknownNames(exposition))
                                 .isEmpty();
                     });
             awaitRecord(requestId);
@@ -139,7 +139,7 @@ final class MetricsScenario {
         return found.find() ? Double.parseDouble(found.group(1)) : 0;
     }
 
-    private HttpResponse<String> ask(HttpClient client, String path)
+    private HttpResponse<String> get(HttpClient client, String path)
             throws IOException, InterruptedException {
         return client.send(
                 HttpRequest.newBuilder(URI.create("http://" + address + "/" + path)).build(),

@@ -74,7 +74,7 @@ final class MinioScenario {
     }
 
     private static byte[] put(MinioClient client, String key, int size) throws Exception {
-        byte[] content = Objects.content(key, size);
+        byte[] content = TestBucketClient.content(key, size);
         client.putObject(
                 PutObjectArgs.builder().bucket(BUCKET).object(key).stream(
                                 new ByteArrayInputStream(content), -1L, PART_BYTES)

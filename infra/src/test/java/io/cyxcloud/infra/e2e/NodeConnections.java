@@ -22,7 +22,7 @@ final class NodeConnections implements AutoCloseable {
     /**
  * Returns one message per connection, which names its transport.
  */
-    List<String> made() {
+    List<String> messages() {
         return List.copyOf(events.list).stream()
                 .map(ILoggingEvent::getFormattedMessage)
                 .filter(message -> message.contains(" over "))

@@ -47,7 +47,7 @@ final class NodeFaults {
         /**
  * The node returns having silently lost some shards.
  */
-        SHARDS_GONE,
+        SHARDS_LOST,
         /**
  * The node returns with a shard that was never placed on it.
  */
@@ -66,7 +66,7 @@ final class NodeFaults {
  * Injects a fault.
  * @return whether the node is now stopped and the caller must restart it
  */
-    boolean strike(String node, Kind kind) throws Exception {
+    boolean inject(String node, Kind kind) throws Exception {
         LOG.info("{}: {}", node, kind);
         if (kind == Kind.BITS_FLIPPED) {
             flip(node);
@@ -75,8 +75,8 @@ final class NodeFaults {
         cluster.stopNode(node);
         switch (kind) {
             case STOPPED, BITS_FLIPPED -> {}
-            case DISK_REPLACED -> deleteAll(cluster.roles().nodeFolder(node));
-            case SHARDS_GONE -> change(node, this::loseSome);
+            case DISK_REPLACED -> deleteAll(cluster.roles().nodeDirectory(node));
+            case SHARDS_LOST -> change(node, this::deleteRandomShards);
             case STRAY_SHARD -> change(node, NodeFaults::storeStray);
         }
         return true;
@@ -85,7 +85,7 @@ final class NodeFaults {
     private void flip(String node) throws IOException {
         List<Path> segments;
         try (Stream<Path> files =
-                Files.list(cluster.roles().nodeFolder(node).resolve("segments"))) {
+                Files.list(cluster.roles().nodeDirectory(node).resolve("segments"))) {
             segments = files.filter(f -> f.toString().endsWith(".seg")).sorted().toList();
         }
         for (int i = random.nextInt(FLIPS_MAX); i >= 0; i--) {
@@ -107,7 +107,7 @@ final class NodeFaults {
     }
 
     private interface Change {
-        void on(ShardEngine engine);
+        void apply(ShardEngine engine);
     }
 
     /**
@@ -115,19 +115,19 @@ final class NodeFaults {
  */
     private void change(String node, Change change) {
         try (ShardEngine engine = engine(node)) {
-            change.on(engine);
+            change.apply(engine);
         }
         try (ShardEngine engine = engine(node)) {
-            engine.notePublished(engine.openedAt());
+            engine.markPublished(engine.openedAt());
         }
     }
 
     private ShardEngine engine(String node) {
         return ShardEngine.open(
-                cluster.roles().nodeFolder(node), EngineConfig.ofCapacity(CAPACITY_BYTES));
+                cluster.roles().nodeDirectory(node), EngineConfig.ofCapacity(CAPACITY_BYTES));
     }
 
-    private void loseSome(ShardEngine engine) {
+    private void deleteRandomShards(ShardEngine engine) {
         List<ShardId> shards = new ArrayList<>();
         engine.forEach((id, stat) -> shards.add(id));
         shards.sort(Comparator.comparing(ShardId::toString));
@@ -144,8 +144,8 @@ final class NodeFaults {
         engine.put(stray, Unpooled.copiedBuffer(bytes), Blake3.hash(bytes)).join();
     }
 
-    private static void deleteAll(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
+    private static void deleteAll(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }

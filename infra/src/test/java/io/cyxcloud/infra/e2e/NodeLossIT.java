@@ -32,20 +32,20 @@ class NodeLossIT {
     private final Map<String, Integer> written = new LinkedHashMap<>();
 
     @Test
-    void readsSurviveFourNodesAndWritesThree(@TempDir Path folder) throws Exception {
+    void readsSurviveFourNodesAndWritesThree(@TempDir Path directory) throws Exception {
         try (TestCluster cluster =
                         TestCluster.start(
-                                folder.resolve("data"), "repair.grace=" + GRACE_MS + "ms");
-                Objects objects = new Objects(cluster, "losses")) {
+                                directory.resolve("data"), "repair.grace=" + GRACE_MS + "ms");
+                TestBucketClient objects = new TestBucketClient(cluster, "losses")) {
             objects.createBucket();
             cluster.awaitHealthy(14);
             write(objects, "all");
-            ChunkWords words = new ChunkWords(cluster);
-            Set<ChunkId> chunks = words.awaitComplete(1 + 9);
-            StatusScreen screen = new StatusScreen(folder.resolve("data"));
-            JsonNode well = screen.look();
-            assertThat(well.get("state").asText()).as(well.toString()).isEqualTo("healthy");
-            assertThat(well.get("redundancy").get("fullyRedundant").asInt()).isEqualTo(chunks.size());
+            ChunkEventLog chunkEvents = new ChunkEventLog(cluster);
+            Set<ChunkId> chunks = chunkEvents.awaitComplete(1 + 9);
+            StatusCommandRunner screen = new StatusCommandRunner(directory.resolve("data"));
+            JsonNode initial = screen.fetch();
+            assertThat(initial.get("state").asText()).as(initial.toString()).isEqualTo("healthy");
+            assertThat(initial.get("redundancy").get("fullyRedundant").asInt()).isEqualTo(chunks.size());
             // One whole datacenter and one more node.
             List<String> victims = List.of("dc1-n1", "dc1-n2", "dc1-n3", "dc1-n4", "dc4-n3");
 
@@ -62,19 +62,19 @@ class NodeLossIT {
             readAll(objects);
             cluster.awaitHealthy(10);
             for (int size : new int[] {INLINE, ONE_CHUNK, THREE_CHUNKS}) {
-                S3Exception refused = Objects.refusal(() -> objects.put("refused/" + size, size));
-                assertThat(refused.statusCode()).isEqualTo(503);
-                assertThat(refused.awsErrorDetails().errorMessage()).contains("11", "10");
+                S3Exception rejected = TestBucketClient.rejection(() -> objects.put("refused/" + size, size));
+                assertThat(rejected.statusCode()).isEqualTo(503);
+                assertThat(rejected.awsErrorDetails().errorMessage()).contains("11", "10");
             }
             readAll(objects);
-            words.await(
+            chunkEvents.await(
                     chunks,
                     "four shards missing",
-                    word ->
-                            word instanceof ChunkDegraded degraded
+                    event ->
+                            event instanceof ChunkDegraded degraded
                                     && degraded.missing().size() == 4
-                                    && degraded.leftCount() == 10);
-            JsonNode withTen = screen.look();
+                                    && degraded.availableCount() == 10);
+            JsonNode withTen = screen.fetch();
             assertThat(withTen.get("reasons").get(0).asText()).contains("STANDARD needs 11");
             assertThat(withTen.get("redundancy").get("critical").asInt())
                     .isGreaterThanOrEqualTo(chunks.size());
@@ -83,16 +83,16 @@ class NodeLossIT {
 
             cluster.stopNode(victims.get(4));
             cluster.awaitHealthy(9);
-            S3Exception unreadable = Objects.refusal(() -> objects.get("all/" + ONE_CHUNK));
+            S3Exception unreadable = TestBucketClient.rejection(() -> objects.get("all/" + ONE_CHUNK));
             assertThat(unreadable.statusCode()).isEqualTo(503);
             assertThat(unreadable.awsErrorDetails().errorMessage()).contains("10");
 
-            words.await(
+            chunkEvents.await(
                     chunks,
                     "lost",
-                    word -> word instanceof ChunkLost lost && lost.leftCount() == 9);
+                    event -> event instanceof ChunkLost lost && lost.availableCount() == 9);
 
-            assertThat(screen.look().get("redundancy").get("lost").asInt())
+            assertThat(screen.fetch().get("redundancy").get("lost").asInt())
                     .isGreaterThanOrEqualTo(chunks.size());
 
             cluster.startNode(victims.get(4));
@@ -102,44 +102,44 @@ class NodeLossIT {
                 cluster.startNode(victim);
             }
             cluster.awaitHealthy(14);
-            words.await(chunks, "fully redundant again", ChunkComplete.class::isInstance);
+            chunkEvents.await(chunks, "fully redundant again", ChunkComplete.class::isInstance);
             write(objects, "again");
             readAll(objects);
-            whatANodeTakesWithItComesBackByItself(cluster, objects, words);
+            assertLostShardsAreRebuilt(cluster, objects, chunkEvents);
         }
     }
 
     /**
  * Uses GEO, whose twelve shards leave two nodes free as repair targets.
  */
-    private void whatANodeTakesWithItComesBackByItself(
-            TestCluster cluster, Objects objects, ChunkWords words) throws Exception {
+    private void assertLostShardsAreRebuilt(
+            TestCluster cluster, TestBucketClient objects, ChunkEventLog chunkEvents) throws Exception {
         for (int size : new int[] {ONE_CHUNK, THREE_CHUNKS}) {
             objects.put("geo/" + size, size, "GEO");
             written.put("geo/" + size, size);
         }
-        Set<ChunkId> chunks = words.placed("GEO");
-        words.await(chunks, "fully redundant", ChunkComplete.class::isInstance);
+        Set<ChunkId> chunks = chunkEvents.placed("GEO");
+        chunkEvents.await(chunks, "fully redundant", ChunkComplete.class::isInstance);
 
         long stoppedMs = System.currentTimeMillis();
         cluster.stopNode("dc1-n2");
-        words.awaitAny(chunks, "one shard missing", ChunkDegraded.class::isInstance);
+        chunkEvents.awaitAny(chunks, "one shard missing", ChunkDegraded.class::isInstance);
         cluster.startNode("dc1-n2");
-        words.await(chunks, "fully redundant after the node returns", ChunkComplete.class::isInstance);
+        chunkEvents.await(chunks, "fully redundant after the node returns", ChunkComplete.class::isInstance);
         // Normally there are no repairs, unless the node took longer than the grace period to restart.
-        assertThat(words.repairs(chunks))
+        assertThat(chunkEvents.repairs(chunks))
                 .as("within the grace period")
-                .allMatch(isAfter(stoppedMs));
+                .allMatch(isAfterGrace(stoppedMs));
 
         long stoppedAgainMs = System.currentTimeMillis();
         cluster.stopNode("dc1-n3");
-        words.awaitAny(chunks, "one shard missing", ChunkDegraded.class::isInstance);
-        words.await(chunks, "fully redundant without the node", ChunkComplete.class::isInstance);
+        chunkEvents.awaitAny(chunks, "one shard missing", ChunkDegraded.class::isInstance);
+        chunkEvents.await(chunks, "fully redundant without the node", ChunkComplete.class::isInstance);
         cluster.awaitHealthy(13);
-        assertThat(words.repairs(chunks))
+        assertThat(chunkEvents.repairs(chunks))
                 .filteredOn(command -> command.atMs() >= stoppedAgainMs)
                 .isNotEmpty()
-                .allMatch(isAfter(stoppedAgainMs))
+                .allMatch(isAfterGrace(stoppedAgainMs))
                 .flatExtracting(RepairScheduled::targets)
                 .extracting(ShardTarget::node)
                 .doesNotContain(new NodeId("dc1-n3"));
@@ -149,11 +149,11 @@ class NodeLossIT {
     /**
  * Matches repairs scheduled after the grace period of a node that stopped at the given time.
  */
-    private static Predicate<RepairScheduled> isAfter(long stoppedMs) {
+    private static Predicate<RepairScheduled> isAfterGrace(long stoppedMs) {
         return command -> command.atMs() >= stoppedMs + GRACE_MS;
     }
 
-    private void write(Objects objects, String prefix) {
+    private void write(TestBucketClient objects, String prefix) {
         for (int size : new int[] {INLINE, ONE_CHUNK, THREE_CHUNKS}) {
             String key = prefix + "/" + size;
             objects.put(key, size);
@@ -161,8 +161,8 @@ class NodeLossIT {
         }
     }
 
-    private void readAll(Objects objects) {
+    private void readAll(TestBucketClient objects) {
         written.forEach((key, size) ->
-                assertThat(objects.get(key)).as(key).isEqualTo(Objects.content(key, size)));
+                assertThat(objects.get(key)).as(key).isEqualTo(TestBucketClient.content(key, size)));
     }
 }

@@ -32,12 +32,12 @@ import software.amazon.awssdk.services.s3.model.TopicConfiguration;
  */
 final class NotificationScenario implements AutoCloseable {
     private static final String TOPIC = "deletions";
-    private static final Duration TOLD_MAX = Duration.ofSeconds(60);
+    private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(60);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final HttpServer webhook;
-    private final List<String> got = new CopyOnWriteArrayList<>();
-    private volatile int answer = 200;
+    private final List<String> received = new CopyOnWriteArrayList<>();
+    private volatile int responseStatus = 200;
 
     /**
  * Starts the webhook. It records events even while it responds with errors.
@@ -49,8 +49,8 @@ final class NotificationScenario implements AutoCloseable {
                 "/",
                 exchange -> {
                     JsonNode event = JSON.readTree(exchange.getRequestBody()).at("/Records/0");
-                    got.add(text(event));
-                    exchange.sendResponseHeaders(answer, -1);
+                    received.add(text(event));
+                    exchange.sendResponseHeaders(responseStatus, -1);
                     exchange.close();
                 });
         webhook.start();
@@ -75,29 +75,29 @@ final class NotificationScenario implements AutoCloseable {
                                 .destinationBucket(bucket)
                                 .destinationKey("in/b"))
                 .join();
-        await().atMost(TOLD_MAX)
+        await().atMost(DELIVERY_TIMEOUT)
                 .untilAsserted(() ->
-                        assertThat(got)
+                        assertThat(received)
                                 .containsExactlyInAnyOrder(
                                         "ObjectCreated:Put in/a", "ObjectCreated:Copy in/b"));
 
         // The webhook receives the event, but the notifier stops before it commits the offset.
-        answer = 503;
+        responseStatus = 503;
         put(s3, bucket, "in/c");
-        await().atMost(TOLD_MAX).until(() -> got.contains("ObjectCreated:Put in/c"));
+        await().atMost(DELIVERY_TIMEOUT).until(() -> received.contains("ObjectCreated:Put in/c"));
         cluster.roles().stop("notifications");
-        got.clear();
-        answer = 200;
+        received.clear();
+        responseStatus = 200;
         cluster.roles().start("notifications");
         put(s3, bucket, "in/d");
-        await().atMost(TOLD_MAX)
+        await().atMost(DELIVERY_TIMEOUT)
                 .untilAsserted(() ->
-                        assertThat(got)
+                        assertThat(received)
                                 .containsExactlyInAnyOrder(
                                         "ObjectCreated:Put in/c", "ObjectCreated:Put in/d"));
 
         s3.deleteObject(b -> b.bucket(bucket).key("out/a")).join();
-        assertThat(toldToTopic(cluster)).containsExactly("ObjectRemoved:Delete out/a");
+        assertThat(readTopic(cluster)).containsExactly("ObjectRemoved:Delete out/a");
     }
 
     private static void configure(S3AsyncClient s3, String bucket) {
@@ -141,27 +141,27 @@ final class NotificationScenario implements AutoCloseable {
         s3.putObject(b -> b.bucket(bucket).key(key), AsyncRequestBody.fromString(key)).join();
     }
 
-    private static List<String> toldToTopic(TestCluster cluster) {
+    private static List<String> readTopic(TestCluster cluster) {
         KafkaAccess kafka = KafkaAccess.of(cluster.roles().ports().bootstrapServers());
         try (KafkaConsumer<String, String> consumer =
                 new KafkaConsumer<>(
                         kafka.with(Map.of("auto.offset.reset", "earliest")),
                         new StringDeserializer(),
                         new StringDeserializer())) {
-            await().atMost(TOLD_MAX).until(() -> consumer.listTopics().containsKey(TOPIC));
+            await().atMost(DELIVERY_TIMEOUT).until(() -> consumer.listTopics().containsKey(TOPIC));
             consumer.assign(
                     consumer.partitionsFor(TOPIC).stream()
                             .map(p -> new TopicPartition(p.topic(), p.partition()))
                             .toList());
-            List<String> told = new ArrayList<>();
-            await().atMost(TOLD_MAX)
+            List<String> events = new ArrayList<>();
+            await().atMost(DELIVERY_TIMEOUT)
                     .until(() -> {
                         for (var record : consumer.poll(Duration.ofMillis(500))) {
-                            told.add(text(JSON.readTree(record.value()).at("/Records/0")));
+                            events.add(text(JSON.readTree(record.value()).at("/Records/0")));
                         }
-                        return !told.isEmpty();
+                        return !events.isEmpty();
                     });
-            return told;
+            return events;
         }
     }
 

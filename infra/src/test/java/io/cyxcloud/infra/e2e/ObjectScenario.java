@@ -16,7 +16,7 @@ import software.amazon.awssdk.services.s3.S3AsyncClient;
  * Tests {@code cyxcloud object show} and {@code cyxcloud object history}.
  */
 final class ObjectScenario {
-    private static final Duration STORED_MAX = Duration.ofSeconds(30);
+    private static final Duration STORE_TIMEOUT = Duration.ofSeconds(30);
 
     private final String data;
     private final S3AsyncClient s3;
@@ -34,16 +34,16 @@ final class ObjectScenario {
         assertThat(show(key)).contains("100 bytes", "in the log");
         put(key, 3_000_000);
         Awaitility.await("all 14 nodes have acknowledged")
-                .atMost(STORED_MAX)
+                .atMost(STORE_TIMEOUT)
                 .until(() -> show(key).contains(" 14 of 14 shards") && !show(key).contains("?"));
         assertThat(show(key)).containsPattern(" 0:dc[1-4]-n[1-4] .* 13:dc[1-4]-n[1-4]\n");
         JsonNode json = new ObjectMapper().readTree(show(key, "--json"));
         assertThat(json.required("chunks").path(0).required("shards")).hasSize(14);
-        assertThat(show(key, "--version", newestIn(history(key)))).isEqualTo(show(key));
+        assertThat(show(key, "--version", newestVersion(history(key)))).isEqualTo(show(key));
         s3.deleteObject(b -> b.bucket(bucket).key(key)).join();
-        assertThat(Commands.said(1, "object", "show", bucket, key, "--data", data))
+        assertThat(Commands.output(1, "object", "show", bucket, key, "--data", data))
                 .contains("there is no looked/at");
-        assertThat(Commands.said(1, "object", "history", bucket, "never", "--data", data))
+        assertThat(Commands.output(1, "object", "history", bucket, "never", "--data", data))
                 .contains("no events for never");
         assertThat(history(key).lines())
                 .satisfiesExactly(
@@ -55,29 +55,29 @@ final class ObjectScenario {
     }
 
     private String show(String key, String... options) {
-        return asked("show", key, options);
+        return runCommand("show", key, options);
     }
 
     private String history(String key, String... options) {
-        return asked("history", key, options);
+        return runCommand("history", key, options);
     }
 
-    private String asked(String question, String key, String... options) {
-        return Commands.said(
+    private String runCommand(String subcommand, String key, String... options) {
+        return Commands.output(
                 Stream.concat(
-                                Stream.of("object", question, bucket, key, "--data", data),
+                                Stream.of("object", subcommand, bucket, key, "--data", data),
                                 Stream.of(options))
                         .toArray(String[]::new));
     }
 
-    private static String newestIn(String history) {
+    private static String newestVersion(String history) {
         return history.substring(history.lastIndexOf("version ") + "version ".length()).strip();
     }
 
     private void put(String key, int size) {
         s3.putObject(
                         b -> b.bucket(bucket).key(key),
-                        AsyncRequestBody.fromBytes(Objects.content(key, size)))
+                        AsyncRequestBody.fromBytes(TestBucketClient.content(key, size)))
                 .join();
     }
 }

@@ -22,12 +22,12 @@ final class PlacementGroup implements AutoCloseable {
     /**
  * Much shorter than the heartbeat interval, within which a rebalance can finish.
  */
-    private static final Duration LOOK_EVERY = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /**
  * Timeout of one poll. The next poll goes to another broker.
  */
-    private static final int LOOK_MS_MAX = 2_000;
+    private static final int POLL_TIMEOUT_MS = 2_000;
 
     private final List<String> brokers;
     private final int threadsEach;
@@ -45,9 +45,9 @@ final class PlacementGroup implements AutoCloseable {
                                 .with(
                                         Map.of(
                                                 "request.timeout.ms",
-                                                LOOK_MS_MAX,
+                                                POLL_TIMEOUT_MS,
                                                 "metadata.max.age.ms",
-                                                LOOK_MS_MAX)));
+                                                POLL_TIMEOUT_MS)));
     }
 
     /**
@@ -76,18 +76,18 @@ final class PlacementGroup implements AutoCloseable {
         admin.close(Duration.ZERO);
     }
 
-    private ConsumerGroupDescription await(String what, Predicate<ConsumerGroupDescription> holds) {
-        return Awaitility.await(what)
+    private ConsumerGroupDescription await(String description, Predicate<ConsumerGroupDescription> condition) {
+        return Awaitility.await(description)
                 .atMost(waitMax)
-                .pollInterval(LOOK_EVERY)
+                .pollInterval(POLL_INTERVAL)
                 .ignoreException(ExecutionException.class)
-                .until(this::describe, holds);
+                .until(this::describe, condition);
     }
 
     private ConsumerGroupDescription describe() throws ExecutionException, InterruptedException {
         return admin.describeConsumerGroups(
                         List.of(PlacementService.APPLICATION_ID),
-                        new DescribeConsumerGroupsOptions().timeoutMs(LOOK_MS_MAX))
+                        new DescribeConsumerGroupsOptions().timeoutMs(POLL_TIMEOUT_MS))
                 .all()
                 .get()
                 .values()

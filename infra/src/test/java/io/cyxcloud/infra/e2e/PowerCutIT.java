@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.cyxcloud.infra.dev.DevFolder;
+import io.cyxcloud.infra.dev.DevDirectory;
 import io.cyxcloud.infra.dev.DevPorts;
 import io.cyxcloud.infra.roles.RootCredentials;
 import java.io.IOException;
@@ -50,7 +50,7 @@ class PowerCutIT {
         try (PowerCutDisk disk = new PowerCutDisk(directory)) {
             data = disk.root().resolve("data");
             try (DevProcess _ = start();
-                    Objects first = root("first")) {
+                    TestBucketClient first = root("first")) {
                 first.createBucket();
                 first.put("object", FIRST_BYTES);
             }
@@ -59,27 +59,27 @@ class PowerCutIT {
             JsonNode disabled;
             PowerCutWriters writers;
             try (DevProcess dev = start();
-                    Objects objects = root("objects");
-                    Objects tree = root("tree")) {
+                    TestBucketClient objects = root("objects");
+                    TestBucketClient tree = root("tree")) {
                 objects.createBucket();
                 tree.createBucket();
                 disabled = createAccessKey();
                 writers = new PowerCutWriters(objects.client(), "objects", seed);
-                Commands.said("keys", "rotate", "--key-file", DevFolder.keyFile(data).toString());
+                Commands.output("keys", "rotate", "--key-file", DevDirectory.keyFile(data).toString());
                 cyxcloud("user", "key", "disable", disabled.get("accessKey").asText());
                 killDuringSync(dev, writers);
             }
             cutPower(disk);
 
             try (DevProcess _ = start();
-                    Objects first = root("first");
-                    Objects objects = root("objects");
-                    Objects tree = root("tree");
-                    Objects ofUser = as(disabled)) {
-                assertThat(first.get("object")).isEqualTo(Objects.content("object", FIRST_BYTES));
+                    TestBucketClient first = root("first");
+                    TestBucketClient objects = root("objects");
+                    TestBucketClient tree = root("tree");
+                    TestBucketClient ofUser = as(disabled)) {
+                assertThat(first.get("object")).isEqualTo(TestBucketClient.content("object", FIRST_BYTES));
                 writers.check(objects);
                 checkTree(tree);
-                assertThat(Objects.refusal(ofUser::keys).awsErrorDetails().errorCode())
+                assertThat(TestBucketClient.rejection(ofUser::keys).awsErrorDetails().errorCode())
                         .isEqualTo("InvalidAccessKeyId");
                 assertThat(cyxcloud("user", "key", "list", "alice"))
                         .contains(disabled.get("accessKey").asText());
@@ -110,7 +110,7 @@ class PowerCutIT {
         Map<Path, String> before = identityFiles();
         assertThat(before)
                 .containsKeys(
-                        DevFolder.keyFile(data),
+                        DevDirectory.keyFile(data),
                         data.resolve("pki/ca.key"),
                         data.resolve("credentials"));
         disk.cutPower();
@@ -136,7 +136,7 @@ class PowerCutIT {
         cyxcloud("user", "create", "alice");
         JsonNode key =
                 new ObjectMapper().readTree(cyxcloud("user", "key", "create", "alice", "--json"));
-        try (Objects own = as(key)) {
+        try (TestBucketClient own = as(key)) {
             await().atMost(DevProcess.WAIT_MAX).ignoreExceptions().untilAsserted(own::createBucket);
         }
         return key;
@@ -181,7 +181,7 @@ class PowerCutIT {
     /**
  * Checks that all acknowledged files exist and that every listed file is complete.
  */
-    private void checkTree(Objects tree) throws IOException {
+    private void checkTree(TestBucketClient tree) throws IOException {
         List<String> listed = tree.keys();
         assertThat(listed).containsAll(uploaded());
         for (String key : listed) {
@@ -195,7 +195,7 @@ class PowerCutIT {
         await().atMost(Duration.ofMinutes(1))
                 .pollInterval(Duration.ofSeconds(1))
                 .untilAsserted(() -> {
-                    assertThat(new AuditCommand(data).differences("--deep")).isEmpty();
+                    assertThat(new VerifyRunner(data).differences("--deep")).isEmpty();
                     assertThat(cyxcloud("status")).contains("HEALTHY");
                 });
     }
@@ -209,24 +209,24 @@ class PowerCutIT {
     }
 
     private String cyxcloud(String... arguments) {
-        return Commands.said(
+        return Commands.output(
                 Stream.concat(Stream.of(arguments), Stream.of("--data", data.toString()))
                         .toArray(String[]::new));
     }
 
-    private Objects root(String bucket) {
+    private TestBucketClient root(String bucket) {
         RootCredentials root = RootCredentials.read(data.resolve("credentials"));
         return client(root.accessKey(), root.secret(), bucket);
     }
 
-    private Objects as(JsonNode key) {
+    private TestBucketClient as(JsonNode key) {
         return client(key.get("accessKey").asText(), key.get("secret").asText(), "of-alice");
     }
 
-    private Objects client(String accessKey, String secret, String bucket) {
+    private TestBucketClient client(String accessKey, String secret, String bucket) {
         var credentials =
                 StaticCredentialsProvider.create(AwsBasicCredentials.create(accessKey, secret));
-        return new Objects(endpoint(), credentials, bucket, 1);
+        return new TestBucketClient(endpoint(), credentials, bucket, 1);
     }
 
     private URI endpoint() {

@@ -79,7 +79,7 @@ final class PowerCutWriters {
     /**
  * Checks that each key has its acknowledged version or that of the request that was in flight.
  */
-    void check(Objects objects) {
+    void check(TestBucketClient objects) {
         List<String> listed = objects.keys();
         assertThat(attempted.keySet()).containsAll(listed);
         attempted.forEach((key, last) -> {
@@ -149,6 +149,6 @@ final class PowerCutWriters {
     }
 
     private static byte[] content(String key, int sizeBytes) {
-        return Objects.content(key + sizeBytes, sizeBytes);
+        return TestBucketClient.content(key + sizeBytes, sizeBytes);
     }
 }

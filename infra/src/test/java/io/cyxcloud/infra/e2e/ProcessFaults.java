@@ -42,13 +42,13 @@ final class ProcessFaults {
     }
 
     /**
- * Freezes a role's process with SIGSTOP until {@link #wake}.
+ * Freezes a role's process with SIGSTOP until {@link #resume}.
  */
     void pause(String role) throws Exception {
         signal(role, "STOP");
     }
 
-    void wake(String role) throws Exception {
+    void resume(String role) throws Exception {
         signal(role, "CONT");
     }
 

@@ -30,7 +30,7 @@ import picocli.CommandLine;
  */
 final class ProjectionScenario {
     private static final Path EXAMPLES = Path.of("deploy", "analytics");
-    private static final Duration LEVEL_MAX = Duration.ofSeconds(30);
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(30);
 
     private final Path data;
     private final DevPorts ports;
@@ -47,7 +47,7 @@ final class ProjectionScenario {
         List<String> expected = new ArrayList<>();
         sizes.forEach((key, size) -> expected.add(key + " " + size));
         Awaitility.await("the tables have caught up with the log")
-                .atMost(LEVEL_MAX)
+                .atMost(CATCH_UP_TIMEOUT)
                 .ignoreExceptionsInstanceOf(SQLException.class) // The tables may not exist yet.
                 .untilAsserted(() ->
                         assertThat(
@@ -63,7 +63,7 @@ final class ProjectionScenario {
     /**
  * Runs every example query. Those about data that every cluster has must return rows.
  */
-    void theExamplesRun() throws Exception {
+    void runExampleQueries() throws Exception {
         List<String> empty = new ArrayList<>();
         for (String text : Files.readString(EXAMPLES.resolve("queries.sql")).split(";\n", -1)) {
             if (!text.isBlank() && query(text).isEmpty()) {
@@ -79,7 +79,7 @@ final class ProjectionScenario {
     /**
  * Runs the example consumer as its header comment describes.
  */
-    void theConsumerCounts() throws Exception {
+    void runExampleConsumer() throws Exception {
         Process consumer =
                 new ProcessBuilder(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -100,39 +100,39 @@ final class ProjectionScenario {
     /**
  * Resets the tables while the projection is running. It must refill them.
  */
-    void aResetBeginsAnew() {
+    void resetTables() {
         assertThat(command("reset", "--data", data.toString())).contains("the tables are empty");
     }
 
     void awaitNoLag() {
         Awaitility.await("no lag")
-                .atMost(LEVEL_MAX)
+                .atMost(CATCH_UP_TIMEOUT)
                 .until(() ->
                         command("lag", "--data", data.toString())
                                 .lines()
                                 .filter(line -> !line.startsWith("cyx.heartbeats"))
                                 .allMatch(line -> line.endsWith(" 0")));
         Awaitility.await("the lag metric is zero")
-                .atMost(LEVEL_MAX)
+                .atMost(CATCH_UP_TIMEOUT)
                 .until(() -> metrics().contains("\ncyxcloud_projection_behind_records 0.0\n"));
     }
 
     private String metrics() throws IOException {
         URI address = URI.create("http://" + MetricsScenario.address(data) + "/metrics");
-        try (InputStream told = address.toURL().openStream()) {
-            return new String(told.readAllBytes(), StandardCharsets.UTF_8);
+        try (InputStream in = address.toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 
     private static String command(String... arguments) {
         List<String> all = new ArrayList<>(List.of("projection"));
         all.addAll(List.of(arguments));
-        StringWriter said = new StringWriter();
+        StringWriter output = new StringWriter();
         CommandLine line = CyxCloud.commandLine();
-        line.setOut(new PrintWriter(said, true));
-        line.setErr(new PrintWriter(said, true));
-        assertThat(line.execute(all.toArray(String[]::new))).as(said.toString()).isZero();
-        return said.toString();
+        line.setOut(new PrintWriter(output, true));
+        line.setErr(new PrintWriter(output, true));
+        assertThat(line.execute(all.toArray(String[]::new))).as(output.toString()).isZero();
+        return output.toString();
     }
 
     private String url() {

@@ -20,13 +20,13 @@ final class RawConnection implements AutoCloseable {
     /**
  * An HTTP response. A truncated response contains the bytes that arrived.
  */
-    record Answer(int status, String head, String body) {
+    record RawResponse(int status, String headers, String body) {
         boolean closes() {
-            return head.toLowerCase(java.util.Locale.ROOT).contains("connection: close");
+            return headers.toLowerCase(java.util.Locale.ROOT).contains("connection: close");
         }
     }
 
-    private static final int HEAD_BYTES_MAX = 256 << 10;
+    private static final int HEADER_BYTES_MAX = 256 << 10;
 
     /**
  * A server may echo an HTTP version that it does not recognize.
@@ -56,7 +56,7 @@ final class RawConnection implements AutoCloseable {
     /**
  * Half-closes the connection.
  */
-    void endOutput() throws IOException {
+    void shutdownOutput() throws IOException {
         socket.shutdownOutput();
     }
 
@@ -65,49 +65,49 @@ final class RawConnection implements AutoCloseable {
  * @return null if the connection closes first
  * @throws SocketTimeoutException if nothing arrives within the timeout
  */
-    @Nullable Answer answer(boolean bodiless, int timeoutMs) throws IOException {
+    @Nullable RawResponse readResponse(boolean bodiless, int timeoutMs) throws IOException {
         socket.setSoTimeout(timeoutMs);
         while (true) {
-            String head = head();
-            if (head.isEmpty()) {
+            String headers = readHeaders();
+            if (headers.isEmpty()) {
                 return null;
             }
-            Matcher status = STATUS.matcher(head.substring(0, Math.max(0, head.indexOf('\r'))));
+            Matcher status = STATUS.matcher(headers.substring(0, Math.max(0, headers.indexOf('\r'))));
             if (!status.matches()) {
-                throw new IOException("not an HTTP response: " + head);
+                throw new IOException("not an HTTP response: " + headers);
             }
             int code = Integer.parseInt(status.group(1));
             if (code >= 200) {
-                Matcher length = LENGTH.matcher(head);
+                Matcher length = LENGTH.matcher(headers);
                 boolean none = bodiless || code == 204 || code == 304 || !length.find();
                 int size = none ? 0 : Integer.parseInt(length.group(1));
-                return new Answer(code, head, new String(in.readNBytes(size), ISO_8859_1));
+                return new RawResponse(code, headers, new String(in.readNBytes(size), ISO_8859_1));
             }
         }
     }
 
-    private String head() throws IOException {
-        ByteArrayOutputStream head = new ByteArrayOutputStream();
+    private String readHeaders() throws IOException {
+        ByteArrayOutputStream headers = new ByteArrayOutputStream();
         int ends = 0;
         while (ends < 4) {
             int b = in.read();
             if (b < 0) {
                 return "";
             }
-            head.write(b);
+            headers.write(b);
             ends = b == "\r\n\r\n".charAt(ends) ? ends + 1 : b == '\r' ? 1 : 0;
-            if (head.size() > HEAD_BYTES_MAX) {
+            if (headers.size() > HEADER_BYTES_MAX) {
                 throw new IOException("response headers are too long");
             }
         }
-        return head.toString(ISO_8859_1);
+        return headers.toString(ISO_8859_1);
     }
 
     /**
  * Reads until the server closes or resets the connection.
  * @throws SocketTimeoutException if it does neither within the timeout
  */
-    void awaitEnd(int timeoutMs) throws IOException {
+    void awaitClose(int timeoutMs) throws IOException {
         socket.setSoTimeout(timeoutMs);
         try {
             var _ = in.transferTo(java.io.OutputStream.nullOutputStream());

@@ -59,19 +59,19 @@ final class RawSigner {
     /**
  * Returns the request line and signed headers of a request with an unsigned payload.
  */
-    String head(String method, String target, String... moreHeaders) {
+    String headerBlock(String method, String target, String... moreHeaders) {
         SortedMap<String, String> host = new TreeMap<>();
         host.put("host", "localhost");
-        return head(method, target, sign(method, target, host, UNSIGNED), moreHeaders);
+        return headerBlock(method, target, sign(method, target, host, UNSIGNED), moreHeaders);
     }
 
-    static String head(
+    static String headerBlock(
             String method, String target, SortedMap<String, String> headers, String... more) {
-        StringBuilder head = new StringBuilder(method + " " + target + " HTTP/1.1\r\n");
-        headers.forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
+        StringBuilder block = new StringBuilder(method + " " + target + " HTTP/1.1\r\n");
+        headers.forEach((name, value) -> block.append(name + ": " + value + "\r\n"));
         for (String header : more) {
-            head.append(header).append("\r\n");
+            block.append(header).append("\r\n");
         }
-        return head.append("\r\n").toString();
+        return block.append("\r\n").toString();
     }
 }

@@ -23,11 +23,11 @@ final class RegionScenario implements AutoCloseable {
     private static final int THREE_CHUNKS = 9_000_001;
 
     private final S3AsyncClient s3;
-    private final Objects objects;
+    private final TestBucketClient objects;
 
     RegionScenario(TestCluster cluster) {
         this.s3 = cluster.client();
-        this.objects = new Objects(cluster, BUCKET);
+        this.objects = new TestBucketClient(cluster, BUCKET);
     }
 
     /**
@@ -36,13 +36,13 @@ final class RegionScenario implements AutoCloseable {
  * @param key the key of that object
  */
     void store(String otherBucket, String key) {
-        assertThat(Objects.refusal(() -> create("moon")).awsErrorDetails().errorCode())
+        assertThat(TestBucketClient.rejection(() -> create("moon")).awsErrorDetails().errorCode())
                 .isEqualTo("InvalidLocationConstraint");
         create(REGION);
         assertThat(s3.getBucketLocation(b -> b.bucket(BUCKET)).join().locationConstraintAsString())
                 .isEqualTo(REGION);
         assertThat(s3.headBucket(b -> b.bucket(BUCKET)).join().bucketRegion()).isEqualTo(REGION);
-        assertThat(Objects.refusal(() -> objects.put("a", SMALL)).awsErrorDetails().errorMessage())
+        assertThat(TestBucketClient.rejection(() -> objects.put("a", SMALL)).awsErrorDetails().errorMessage())
                 .contains("STANDARD@dc1+dc2 needs 14 nodes");
         objects.put("small", SMALL, "COMPACT");
         objects.put("large", THREE_CHUNKS, "COMPACT");
@@ -65,23 +65,23 @@ final class RegionScenario implements AutoCloseable {
     /**
  * Checks that writers and repair placed every shard inside the region.
  */
-    void isKept(ChunkWords words) {
-        List<ChunkPlaced> bound =
-                words.placements("COMPACT").stream()
+    void assertShardsStayInRegion(ChunkEventLog chunkEvents) {
+        List<ChunkPlaced> regional =
+                chunkEvents.placements("COMPACT").stream()
                         .filter(placed -> !placed.datacenters().isEmpty())
                         .toList();
-        Set<ChunkId> chunks = bound.stream().map(ChunkPlaced::chunk).collect(Collectors.toSet());
+        Set<ChunkId> chunks = regional.stream().map(ChunkPlaced::chunk).collect(Collectors.toSet());
         assertThat(chunks)
                 .as("chunks of the small object, the large object and the copy")
                 .hasSizeGreaterThan(4);
         assertThat(
                         Stream.concat(
-                                bound.stream().flatMap(placed -> placed.nodes().stream()),
-                                words.relocated(chunks).stream().map(moved -> moved.to())))
+                                regional.stream().flatMap(placed -> placed.nodes().stream()),
+                                chunkEvents.relocated(chunks).stream().map(moved -> moved.to())))
                 .extracting(NodeId::value)
                 .allMatch(node -> node.startsWith("dc1-") || node.startsWith("dc2-"));
-        assertThat(objects.get("small")).isEqualTo(Objects.content("small", SMALL));
-        assertThat(objects.get("large")).isEqualTo(Objects.content("large", THREE_CHUNKS));
+        assertThat(objects.get("small")).isEqualTo(TestBucketClient.content("small", SMALL));
+        assertThat(objects.get("large")).isEqualTo(TestBucketClient.content("large", THREE_CHUNKS));
     }
 
     @Override

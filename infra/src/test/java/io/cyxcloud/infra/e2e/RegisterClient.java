@@ -1,6 +1,6 @@
 package io.cyxcloud.infra.e2e;
 
-import io.cyxcloud.infra.linearizability.Answer;
+import io.cyxcloud.infra.linearizability.CallResult;
 import io.cyxcloud.infra.linearizability.Call;
 import io.cyxcloud.infra.linearizability.Operation;
 import io.cyxcloud.infra.linearizability.Register;
@@ -23,7 +23,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  * A client that performs random operations on a few keys, one at a time and through a random gateway, and records the results. Not thread-safe.
  */
 final class RegisterClient {
-    private static final Duration CALL_MAX = Duration.ofSeconds(15);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
 
     private final int number;
     private final List<S3AsyncClient> gateways;
@@ -77,15 +77,15 @@ final class RegisterClient {
 
     private void write(S3AsyncClient gateway, String key, Call call) {
         long startNs = System.nanoTime();
-        Answer answer = answer(gateway, key, call);
-        long endNs = answer instanceof Answer.Unknown ? Operation.NEVER : System.nanoTime();
-        history.add(key, new Operation(number, startNs, endNs, call, answer));
-        if (answer instanceof Answer.Done) {
+        CallResult response = execute(gateway, key, call);
+        long endNs = response instanceof CallResult.Unknown ? Operation.NEVER : System.nanoTime();
+        history.add(key, new Operation(number, startNs, endNs, call, response));
+        if (response instanceof CallResult.Done) {
             Register.written(call).ifPresent(value -> lastSeen.put(key, value));
         }
     }
 
-    private Answer answer(S3AsyncClient gateway, String key, Call call) {
+    private CallResult execute(S3AsyncClient gateway, String key, Call call) {
         try {
             if (call instanceof Call.Delete) {
                 await(gateway.deleteObject(b -> b.bucket(bucket).key(key)));
@@ -102,13 +102,13 @@ final class RegisterClient {
                                 put.build(),
                                 AsyncRequestBody.fromBytes(RegisterHistory.body(value))));
             }
-            return new Answer.Done();
+            return new CallResult.Done();
         } catch (CompletionException e) {
             int status = status(e);
             boolean conditional = call instanceof Call.Create || call instanceof Call.Replace;
             return conditional && (status == 412 || status == 404)
-                    ? new Answer.Refused()
-                    : new Answer.Unknown();
+                    ? new CallResult.Rejected()
+                    : new CallResult.Unknown();
         }
     }
 
@@ -121,10 +121,10 @@ final class RegisterClient {
                                             b -> b.bucket(bucket).key(key),
                                             AsyncResponseTransformer.toBytes()))
                             .asByteArray();
-            saw(key, startNs, RegisterHistory.value(new String(body, StandardCharsets.UTF_8)));
+            recordRead(key, startNs, RegisterHistory.value(new String(body, StandardCharsets.UTF_8)));
         } catch (CompletionException e) {
             if (status(e) == 404) {
-                saw(key, startNs, Register.ABSENT);
+                recordRead(key, startNs, Register.ABSENT);
             }
         }
     }
@@ -140,14 +140,14 @@ final class RegisterClient {
                     .contents()
                     .forEach(one -> listed.put(one.key(), history.valueOf(one.eTag())));
             for (String key : history.keys()) {
-                saw(key, startNs, listed.getOrDefault(key, Register.ABSENT));
+                recordRead(key, startNs, listed.getOrDefault(key, Register.ABSENT));
             }
         } catch (CompletionException e) {
             // A failed read carries no information.
         }
     }
 
-    private void saw(String key, long startNs, int value) {
+    private void recordRead(String key, long startNs, int value) {
         lastSeen.put(key, value);
         history.add(
                 key,
@@ -156,11 +156,11 @@ final class RegisterClient {
                         startNs,
                         System.nanoTime(),
                         new Call.Read(),
-                        new Answer.Saw(value)));
+                        new CallResult.Observed(value)));
     }
 
     private static <T> T await(java.util.concurrent.CompletableFuture<T> call) {
-        return call.orTimeout(CALL_MAX.toMillis(), TimeUnit.MILLISECONDS).join();
+        return call.orTimeout(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
     }
 
     /**
@@ -168,6 +168,6 @@ final class RegisterClient {
  */
     private static int status(CompletionException failure) {
         @Nullable Throwable cause = failure.getCause();
-        return cause instanceof S3Exception refused ? refused.statusCode() : 0;
+        return cause instanceof S3Exception rejected ? rejected.statusCode() : 0;
     }
 }

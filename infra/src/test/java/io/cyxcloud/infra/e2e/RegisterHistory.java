@@ -71,19 +71,19 @@ final class RegisterHistory {
     /**
  * Returns the longest time after {@code fromNs} in which some key had no response, in ns.
  */
-    long longestSilenceNs(long fromNs, long untilNs) {
+    long longestOutageNs(long fromNs, long untilNs) {
         long longest = 0;
         for (String key : keys) {
-            List<Long> answers = new ArrayList<>();
+            List<Long> responses = new ArrayList<>();
             operations(key).stream()
                     .map(Operation::endNs)
                     .filter(end -> end > fromNs && end < untilNs)
-                    .forEach(answers::add);
-            answers.add(fromNs);
-            answers.add(untilNs);
-            answers.sort(Comparator.naturalOrder());
-            for (int i = 1; i < answers.size(); i++) {
-                longest = Math.max(longest, answers.get(i) - answers.get(i - 1));
+                    .forEach(responses::add);
+            responses.add(fromNs);
+            responses.add(untilNs);
+            responses.sort(Comparator.naturalOrder());
+            for (int i = 1; i < responses.size(); i++) {
+                longest = Math.max(longest, responses.get(i) - responses.get(i - 1));
             }
         }
         return longest;

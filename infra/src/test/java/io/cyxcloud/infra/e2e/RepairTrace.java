@@ -3,8 +3,8 @@ package io.cyxcloud.infra.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.repair.RepairEvent.ShardRelocated;
-import io.cyxcloud.infra.trace.Collector;
-import io.cyxcloud.infra.trace.Collector.Told;
+import io.cyxcloud.infra.trace.FakeOtlpCollector;
+import io.cyxcloud.infra.trace.FakeOtlpCollector.ReceivedSpan;
 import io.opentelemetry.proto.trace.v1.Span;
 import java.time.Duration;
 import java.util.List;
@@ -14,12 +14,12 @@ import org.awaitility.Awaitility;
  * Checks that a repair has one trace, from the decision through the agent to metadata and the nodes.
  */
 final class RepairTrace {
-    private static final Duration SOON = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int DATA_SHARDS = 10;
 
-    private final Collector collector;
+    private final FakeOtlpCollector collector;
 
-    RepairTrace(Collector collector) {
+    RepairTrace(FakeOtlpCollector collector) {
         this.collector = collector;
     }
 
@@ -29,16 +29,16 @@ final class RepairTrace {
  */
     void await(ShardRelocated rebuilt) {
         Awaitility.await()
-                .atMost(SOON)
+                .atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(collector.spans())
-                                .filteredOn(told -> told.role().equals("repair"))
-                                .filteredOn(told -> isOf(rebuilt, told))
-                                .anySatisfy(told -> assertTrace(told.span(), rebuilt)));
+                                .filteredOn(exported -> exported.role().equals("repair"))
+                                .filteredOn(exported -> isAboutChunk(rebuilt, exported))
+                                .anySatisfy(exported -> assertTrace(exported.span(), rebuilt)));
     }
 
-    private static boolean isOf(ShardRelocated rebuilt, Told told) {
-        return told.attribute("cyx.chunk").equals(rebuilt.shard().chunk().toString());
+    private static boolean isAboutChunk(ShardRelocated rebuilt, ReceivedSpan exported) {
+        return exported.attribute("cyx.chunk").equals(rebuilt.shard().chunk().toString());
     }
 
     private void assertTrace(Span repair, ShardRelocated rebuilt) {
@@ -50,20 +50,20 @@ final class RepairTrace {
                             .as("after the decision")
                             .isGreaterThanOrEqualTo(repair.getStartTimeUnixNano());
                 });
-        List<Told> below =
+        List<ReceivedSpan> children =
                 collector.spans().stream()
-                        .filter(told -> told.span().getParentSpanId().equals(repair.getSpanId()))
+                        .filter(exported -> exported.span().getParentSpanId().equals(repair.getSpanId()))
                         .toList();
-        assertThat(below)
-                .allMatch(told -> told.span().getTraceId().equals(repair.getTraceId()))
-                .anyMatch(told -> told.role().equals("metadata"));
-        assertThat(below)
-                .filteredOn(told -> told.name().equals("shard get"))
-                .extracting(told -> told.attribute("cyx.node"))
+        assertThat(children)
+                .allMatch(exported -> exported.span().getTraceId().equals(repair.getTraceId()))
+                .anyMatch(exported -> exported.role().equals("metadata"));
+        assertThat(children)
+                .filteredOn(exported -> exported.name().equals("shard get"))
+                .extracting(exported -> exported.attribute("cyx.node"))
                 .hasSizeGreaterThanOrEqualTo(DATA_SHARDS);
-        assertThat(below)
-                .filteredOn(told -> told.name().equals("shard put"))
-                .extracting(told -> told.attribute("cyx.node"))
+        assertThat(children)
+                .filteredOn(exported -> exported.name().equals("shard put"))
+                .extracting(exported -> exported.attribute("cyx.node"))
                 .contains(rebuilt.to().value());
     }
 }

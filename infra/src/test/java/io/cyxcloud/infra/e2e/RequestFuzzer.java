@@ -22,22 +22,22 @@ final class RequestFuzzer {
     /**
  * A generated request.
  * @param bytes the raw request, one character per byte
- * @param whole whether the body announced by the headers is complete, so that a response is required
+ * @param complete whether the body announced by the headers is complete, so that a response is required
  */
-    record Drawn(String method, String bytes, boolean whole) {}
+    record FuzzedRequest(String method, String bytes, boolean complete) {}
 
     /**
- * Matches the text between tildes in a template, which may be replaced by one of {@link #ODD}.
+ * Matches the text between tildes in a template, which may be replaced by one of {@link #EDGE_VALUES}.
  */
-    private static final Pattern PLACE = Pattern.compile("~([^~]*)~");
+    private static final Pattern PLACEHOLDER = Pattern.compile("~([^~]*)~");
 
-    private static final int ODD_PERCENT = 12;
+    private static final int EDGE_VALUE_PERCENT = 12;
     private static final int DAMAGED_PERCENT = 25;
 
     private static final List<String> METHODS =
             List.of("GET", "GET", "PUT", "PUT", "PUT", "POST", "DELETE", "HEAD", "OPTIONS");
 
-    private static final List<String> ODD =
+    private static final List<String> EDGE_VALUES =
             List.of(
                     "",
                     "0",
@@ -92,7 +92,7 @@ final class RequestFuzzer {
     /**
  * Generates a request. The same seed yields the same request, except for its timestamp.
  */
-    Drawn draw(long seed) {
+    FuzzedRequest generate(long seed) {
         Random random = new Random(seed);
         for (int i = 0; i < 3; i++) {
             random.nextInt(); // Adjacent seeds produce similar first values.
@@ -109,26 +109,26 @@ final class RequestFuzzer {
         private String method;
         private String target;
         private byte[] body = {};
-        private boolean whole = true;
+        private boolean complete = true;
 
         Draft(Random random) {
             this.random = random;
             this.method = any(METHODS);
-            this.target = "/" + (chance(95) ? bucket : filled("~no-such-bucket~", true));
+            this.target = "/" + (chance(95) ? bucket : expand("~no-such-bucket~", true));
             if (chance(65)) {
-                target += "/" + filled(any(RequestTemplates.KEYS), true);
+                target += "/" + expand(any(RequestTemplates.KEYS), true);
             }
             headers.put("host", chance(97) ? "localhost" : any(RequestTemplates.HOSTS));
         }
 
-        Drawn finish() {
+        FuzzedRequest finish() {
             if (chance(4)) {
-                return account();
+                return iamRequest();
             }
-            RequestTemplates.Topic topic =
+            RequestTemplates.Subresource topic =
                     chance(40)
                             ? RequestTemplates.PLAIN
-                            : any(RequestTemplates.topics(method, target.indexOf('/', 1) > 0));
+                            : any(RequestTemplates.subresources(method, target.indexOf('/', 1) > 0));
             addQuery(topic);
             for (int i = random.nextInt(4); i > 0; i--) {
                 addHeader(any(RequestTemplates.HEADERS));
@@ -139,39 +139,39 @@ final class RequestFuzzer {
             return damaged(signed(s3, payloadHash()));
         }
 
-        private Drawn account() {
+        private FuzzedRequest iamRequest() {
             method = "POST";
             target = "/";
-            body = filled(any(RequestTemplates.ACCOUNT_FORMS), true).getBytes(UTF_8);
+            body = expand(any(RequestTemplates.ACCOUNT_FORMS), true).getBytes(UTF_8);
             headers.put("content-type", "application/x-www-form-urlencoded");
             return damaged(signed(iam, Hashes.hex(Hashes.sha256().digest(body))));
         }
 
-        private void addQuery(RequestTemplates.Topic topic) {
+        private void addQuery(RequestTemplates.Subresource topic) {
             String about = topic.query().replace("~u~", "~" + any(uploads) + "~");
-            StringBuilder query = new StringBuilder(filled(about, true));
+            StringBuilder query = new StringBuilder(expand(about, true));
             for (int i = chance(70) ? 0 : random.nextInt(4); i > 0; i--) {
                 query.append(query.isEmpty() ? "" : "&")
-                        .append(filled(any(RequestTemplates.PARAMETERS), true));
+                        .append(expand(any(RequestTemplates.PARAMETERS), true));
             }
             target += query.isEmpty() ? "" : "?" + query;
         }
 
         private void addHeader(String template) {
             int colon = template.indexOf(':');
-            headers.put(template.substring(0, colon), filled(template.substring(colon + 1), false));
+            headers.put(template.substring(0, colon), expand(template.substring(colon + 1), false));
         }
 
-        private byte[] body(RequestTemplates.Topic topic) {
+        private byte[] body(RequestTemplates.Subresource topic) {
             if (!topic.document().isEmpty() && chance(90)) {
-                return filled(topic.document(), false).getBytes(UTF_8);
+                return expand(topic.document(), false).getBytes(UTF_8);
             }
             byte[] bytes = new byte[random.nextInt(chance(90) ? 200 : 70_000)];
             random.nextBytes(bytes);
             if (method.equals("POST") && chance(60)) {
                 headers.put(
-                        "content-type", "multipart/form-data; boundary=" + filled("~b~", false));
-                return filled(RequestTemplates.FORM, false).getBytes(UTF_8);
+                        "content-type", "multipart/form-data; boundary=" + expand("~b~", false));
+                return expand(RequestTemplates.FORM, false).getBytes(UTF_8);
             }
             return bytes;
         }
@@ -188,10 +188,10 @@ final class RequestFuzzer {
                 return Hashes.hex(Hashes.sha256().digest(body));
             }
             if (kind < 75) {
-                return any(ODD);
+                return any(EDGE_VALUES);
             }
-            headers.put("x-amz-decoded-content-length", filled("~" + body.length + "~", false));
-            headers.put("x-amz-trailer", filled("~x-amz-checksum-crc32~", false));
+            headers.put("x-amz-decoded-content-length", expand("~" + body.length + "~", false));
+            headers.put("x-amz-trailer", expand("~x-amz-checksum-crc32~", false));
             frame();
             return kind < 92
                     ? "STREAMING-UNSIGNED-PAYLOAD-TRAILER"
@@ -204,25 +204,25 @@ final class RequestFuzzer {
             while (at < body.length) {
                 int size = Math.min(body.length - at, 1 + random.nextInt(20_000));
                 framed.writeBytes(
-                        filled("~" + Integer.toHexString(size) + "~\r\n", false).getBytes(UTF_8));
+                        expand("~" + Integer.toHexString(size) + "~\r\n", false).getBytes(UTF_8));
                 framed.write(body, at, size);
                 framed.writeBytes("\r\n".getBytes(UTF_8));
                 at += size;
             }
             framed.writeBytes(
-                    filled("0\r\nx-amz-checksum-crc32:~AAAAAA==~\r\n\r\n", false).getBytes(UTF_8));
+                    expand("0\r\nx-amz-checksum-crc32:~AAAAAA==~\r\n\r\n", false).getBytes(UTF_8));
             body = framed.toByteArray();
         }
 
-        private Drawn signed(RawSigner signer, String payloadHash) {
+        private FuzzedRequest signed(RawSigner signer, String payloadHash) {
             boolean chunked = body.length > 0 && chance(5);
             if (chunked) {
                 headers.put("transfer-encoding", "chunked");
                 body = httpChunk(body);
             } else if (body.length > 0 || !method.equals("GET")) {
-                String length = filled("~" + body.length + "~", false);
+                String length = expand("~" + body.length + "~", false);
                 headers.put("content-length", length);
-                whole = length.equals("" + body.length);
+                complete = length.equals("" + body.length);
             }
             SortedMap<String, String> sent = headers;
             try {
@@ -232,11 +232,11 @@ final class RequestFuzzer {
             } catch (S3Exception e) {
                 // Send the request unsigned.
             }
-            String head = RawSigner.head(method, target, sent);
-            return new Drawn(
+            String headerBlock = RawSigner.headerBlock(method, target, sent);
+            return new FuzzedRequest(
                     method,
-                    new String(head.getBytes(UTF_8), ISO_8859_1) + new String(body, ISO_8859_1),
-                    whole);
+                    new String(headerBlock.getBytes(UTF_8), ISO_8859_1) + new String(body, ISO_8859_1),
+                    complete);
         }
 
         private static byte[] httpChunk(byte[] content) {
@@ -250,11 +250,11 @@ final class RequestFuzzer {
         /**
  * Randomly deletes, repeats, inserts or changes bytes in some requests.
  */
-        private Drawn damaged(Drawn drawn) {
+        private FuzzedRequest damaged(FuzzedRequest request) {
             if (!chance(DAMAGED_PERCENT)) {
-                return drawn;
+                return request;
             }
-            StringBuilder bytes = new StringBuilder(drawn.bytes());
+            StringBuilder bytes = new StringBuilder(request.bytes());
             for (int i = random.nextInt(3); i >= 0 && !bytes.isEmpty(); i--) {
                 int from = random.nextInt(bytes.length());
                 int to = Math.min(bytes.length(), from + 1 + random.nextInt(chance(80) ? 4 : 400));
@@ -264,22 +264,22 @@ final class RequestFuzzer {
                     case 0 -> bytes.delete(from, to);
                     case 1 -> bytes.replace(from, to, new String(noise, ISO_8859_1));
                     case 2 -> bytes.insert(to, bytes.substring(from, to));
-                    default -> bytes.insert(from, any(ODD).replaceAll("[^\u0000-\u00ff]", "?"));
+                    default -> bytes.insert(from, any(EDGE_VALUES).replaceAll("[^\u0000-\u00ff]", "?"));
                 }
             }
-            return new Drawn(drawn.method(), bytes.toString(), false);
+            return new FuzzedRequest(request.method(), bytes.toString(), false);
         }
 
-        private String filled(String template, boolean encoded) {
-            return PLACE.matcher(template)
+        private String expand(String template, boolean encoded) {
+            return PLACEHOLDER.matcher(template)
                     .replaceAll(place -> {
                         String usual = place.group(1);
-                        if (!chance(ODD_PERCENT)) {
+                        if (!chance(EDGE_VALUE_PERCENT)) {
                             return Matcher.quoteReplacement(usual);
                         }
-                        String odd = any(ODD);
+                        String edgeValue = any(EDGE_VALUES);
                         return Matcher.quoteReplacement(
-                                encoded && chance(80) ? UriCodec.encode(odd) : odd);
+                                encoded && chance(80) ? UriCodec.encode(edgeValue) : edgeValue);
                     });
         }
 

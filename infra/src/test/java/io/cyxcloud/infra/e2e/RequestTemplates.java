@@ -9,12 +9,12 @@ final class RequestTemplates {
     /**
  * An S3 subresource that a request can address.
  * @param methods the HTTP methods that support it
- * @param ofKeys whether it applies to objects rather than buckets
+ * @param objectLevel whether it applies to objects rather than buckets
  * @param document the request body template; empty for arbitrary bytes
  */
-    record Topic(String methods, boolean ofKeys, String query, String document) {}
+    record Subresource(String methods, boolean objectLevel, String query, String document) {}
 
-    static final Topic PLAIN = new Topic("", false, "", "");
+    static final Subresource PLAIN = new Subresource("", false, "", "");
 
     static final List<String> KEYS =
             List.of("~a~", "~b~", "~dir~/~c~", "~a~", "small", "large", "~k~%20~k~", "");
@@ -128,47 +128,47 @@ final class RequestTemplates {
                     "Action=GetSessionToken&Version=2011-06-15&DurationSeconds=~900~",
                     "Action=AssumeRole&Version=2011-06-15&RoleArn=~a~&RoleSessionName=~a~&Policy=~a~");
 
-    private static final List<Topic> TOPICS =
+    private static final List<Subresource> SUBRESOURCES =
             List.of(
-                    new Topic("GET PUT", false, "", ""),
-                    new Topic(
+                    new Subresource("GET PUT", false, "", ""),
+                    new Subresource(
                             "PUT",
                             false,
                             "",
                             "<CreateBucketConfiguration><LocationConstraint>~us-east-1~"
                                     + "</LocationConstraint></CreateBucketConfiguration>"),
-                    new Topic("GET", false, "list-type=~2~", ""),
-                    new Topic("GET", false, "versions", ""),
-                    new Topic("GET", false, "uploads", ""),
-                    new Topic("GET", false, "location", ""),
-                    new Topic("GET", false, "policyStatus", ""),
-                    new Topic(
+                    new Subresource("GET", false, "list-type=~2~", ""),
+                    new Subresource("GET", false, "versions", ""),
+                    new Subresource("GET", false, "uploads", ""),
+                    new Subresource("GET", false, "location", ""),
+                    new Subresource("GET", false, "policyStatus", ""),
+                    new Subresource(
                             "GET PUT",
                             false,
                             "requestPayment",
                             "<RequestPaymentConfiguration><Payer>~BucketOwner~</Payer>"
                                     + "</RequestPaymentConfiguration>"),
-                    new Topic(
+                    new Subresource(
                             "GET PUT",
                             false,
                             "accelerate",
                             "<AccelerateConfiguration><Status>~Suspended~</Status>"
                                     + "</AccelerateConfiguration>"),
-                    new Topic("GET PUT DELETE", false, "replication", "<a>~b~</a>"),
-                    new Topic(
+                    new Subresource("GET PUT DELETE", false, "replication", "<a>~b~</a>"),
+                    new Subresource(
                             "POST",
                             false,
                             "delete",
                             "<Delete><Object><Key>~a~</Key></Object><Object><Key>~b~</Key><VersionId>"
                                     + "~null~</VersionId><ETag>~a~</ETag></Object><Quiet>~true~"
                                     + "</Quiet></Delete>"),
-                    new Topic(
+                    new Subresource(
                             "GET PUT",
                             false,
                             "versioning",
                             "<VersioningConfiguration><Status>~Enabled~</Status>"
                                     + "</VersioningConfiguration>"),
-                    new Topic(
+                    new Subresource(
                             "GET PUT DELETE",
                             false,
                             "lifecycle",
@@ -177,7 +177,7 @@ final class RequestTemplates {
                                     + "<ObjectSizeLessThan>~500~</ObjectSizeLessThan></And></Filter>"
                                     + "<Status>~Enabled~</Status><Expiration><Days>~3000~</Days>"
                                     + "</Expiration></Rule></LifecycleConfiguration>"),
-                    new Topic(
+                    new Subresource(
                             "GET PUT DELETE",
                             false,
                             "cors",
@@ -185,7 +185,7 @@ final class RequestTemplates {
                                     + "<AllowedMethod>~PUT~</AllowedMethod><AllowedHeader>~*~"
                                     + "</AllowedHeader><MaxAgeSeconds>~5~</MaxAgeSeconds>"
                                     + "<ExposeHeader>~a~</ExposeHeader></CORSRule></CORSConfiguration>"),
-                    new Topic(
+                    new Subresource(
                             "GET PUT DELETE",
                             false,
                             "encryption",
@@ -193,19 +193,19 @@ final class RequestTemplates {
                                     + "<ApplyServerSideEncryptionByDefault><SSEAlgorithm>~AES256~"
                                     + "</SSEAlgorithm></ApplyServerSideEncryptionByDefault></Rule>"
                                     + "</ServerSideEncryptionConfiguration>"),
-                    new Topic(
+                    new Subresource(
                             "GET PUT DELETE",
                             false,
                             "publicAccessBlock",
                             "<PublicAccessBlockConfiguration><BlockPublicAcls>~true~"
                                     + "</BlockPublicAcls></PublicAccessBlockConfiguration>"),
-                    new Topic(
+                    new Subresource(
                             "GET PUT DELETE",
                             false,
                             "ownershipControls",
                             "<OwnershipControls><Rule><ObjectOwnership>~ObjectWriter~"
                                     + "</ObjectOwnership></Rule></OwnershipControls>"),
-                    new Topic(
+                    new Subresource(
                             "GET PUT DELETE",
                             false,
                             "policy",
@@ -213,7 +213,7 @@ final class RequestTemplates {
                                     + "\"Principal\":\"~*~\",\"Action\":\"~s3:GetObject~\",\"Resource\":"
                                     + "\"~arn:aws:s3:::fuzz/*~\",\"Condition\":{\"~IpAddress~\":"
                                     + "{\"~aws:SourceIp~\":\"~10.0.0.0/8~\"}}}]}"),
-                    new Topic(
+                    new Subresource(
                             "GET PUT DELETE",
                             false,
                             "website",
@@ -222,14 +222,14 @@ final class RequestTemplates {
                                     + "</KeyPrefixEquals></Condition><Redirect><HttpRedirectCode>~301~"
                                     + "</HttpRedirectCode><ReplaceKeyWith>~a~</ReplaceKeyWith></Redirect>"
                                     + "</RoutingRule></RoutingRules></WebsiteConfiguration>"),
-                    new Topic(
+                    new Subresource(
                             "GET PUT",
                             false,
                             "logging",
                             "<BucketLoggingStatus><LoggingEnabled><TargetBucket>~none~</TargetBucket>"
                                     + "<TargetPrefix>~a~</TargetPrefix></LoggingEnabled>"
                                     + "</BucketLoggingStatus>"),
-                    new Topic(
+                    new Subresource(
                             "GET PUT DELETE",
                             false,
                             "inventory&id=~a~",
@@ -239,27 +239,27 @@ final class RequestTemplates {
                                     + "</IsEnabled><Id>~a~</Id><IncludedObjectVersions>~All~"
                                     + "</IncludedObjectVersions><Schedule><Frequency>~Daily~"
                                     + "</Frequency></Schedule></InventoryConfiguration>"),
-                    new Topic(
+                    new Subresource(
                             "GET PUT",
                             false,
                             "notification",
                             "<NotificationConfiguration><QueueConfiguration><Queue>"
                                     + "~arn:aws:sqs:::a~</Queue><Event>~s3:ObjectCreated:*~</Event>"
                                     + "</QueueConfiguration></NotificationConfiguration>"),
-                    new Topic(
+                    new Subresource(
                             "GET PUT",
                             false,
                             "object-lock",
                             "<ObjectLockConfiguration><ObjectLockEnabled>~Enabled~</ObjectLockEnabled>"
                                     + "<Rule><DefaultRetention><Mode>~GOVERNANCE~</Mode><Days>~1~</Days>"
                                     + "</DefaultRetention></Rule></ObjectLockConfiguration>"),
-                    new Topic(
+                    new Subresource(
                             "GET PUT DELETE",
                             true,
                             "tagging&versionId=~null~",
                             "<Tagging><TagSet><Tag><Key>~a~</Key><Value>~b~</Value></Tag></TagSet>"
                                     + "</Tagging>"),
-                    new Topic(
+                    new Subresource(
                             "GET PUT",
                             true,
                             "acl",
@@ -268,37 +268,37 @@ final class RequestTemplates {
                                     + " xsi:type=\"~CanonicalUser~\"><ID>~root~</ID></Grantee><Permission>"
                                     + "~READ~</Permission></Grant></AccessControlList>"
                                     + "</AccessControlPolicy>"),
-                    new Topic("GET", true, "attributes", ""),
-                    new Topic(
+                    new Subresource("GET", true, "attributes", ""),
+                    new Subresource(
                             "GET PUT",
                             true,
                             "retention",
                             "<Retention><Mode>~GOVERNANCE~</Mode><RetainUntilDate>"
                                     + "~2027-01-01T00:00:00Z~</RetainUntilDate></Retention>"),
-                    new Topic(
+                    new Subresource(
                             "GET PUT",
                             true,
                             "legal-hold",
                             "<LegalHold><Status>~OFF~</Status></LegalHold>"),
-                    new Topic("POST", true, "uploads", ""),
-                    new Topic("PUT", true, "partNumber=~1~&uploadId=~u~", ""),
-                    new Topic(
+                    new Subresource("POST", true, "uploads", ""),
+                    new Subresource("PUT", true, "partNumber=~1~&uploadId=~u~", ""),
+                    new Subresource(
                             "POST GET DELETE",
                             true,
                             "uploadId=~u~",
                             "<CompleteMultipartUpload><Part><PartNumber>~1~</PartNumber><ETag>~a~</ETag>"
                                     + "</Part></CompleteMultipartUpload>"),
-                    new Topic("GET POST", true, "~torrent~", ""));
+                    new Subresource("GET POST", true, "~torrent~", ""));
 
     private RequestTemplates() {}
 
     /**
  * Returns the subresources that a method supports. The list is never empty.
  */
-    static List<Topic> topics(String method, boolean ofKeys) {
-        List<Topic> known =
-                TOPICS.stream()
-                        .filter(topic -> topic.ofKeys == ofKeys && topic.methods.contains(method))
+    static List<Subresource> subresources(String method, boolean objectLevel) {
+        List<Subresource> known =
+                SUBRESOURCES.stream()
+                        .filter(topic -> topic.objectLevel == objectLevel && topic.methods.contains(method))
                         .toList();
         return known.isEmpty() ? List.of(PLAIN) : known;
     }

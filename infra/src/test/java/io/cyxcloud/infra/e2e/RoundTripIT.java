@@ -11,7 +11,7 @@ import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.infra.CyxCloud;
-import io.cyxcloud.infra.trace.Collector;
+import io.cyxcloud.infra.trace.FakeOtlpCollector;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -50,8 +50,8 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 class RoundTripIT {
     private static final String BUCKET = "round-trip";
 
-    @TempDir private static Path folder;
-    private static Collector collector;
+    @TempDir private static Path directory;
+    private static FakeOtlpCollector collector;
     private static TestCluster cluster;
     private static S3AsyncClient s3;
 
@@ -59,10 +59,10 @@ class RoundTripIT {
 
     @BeforeAll
     static void start() throws Exception {
-        collector = new Collector();
+        collector = new FakeOtlpCollector();
         cluster =
                 TestCluster.start(
-                        folder.resolve("data"),
+                        directory.resolve("data"),
                         "dev.console=true",
                         "node.logCopyEvery=1s",
                         "traces.endpoint=" + collector.endpoint(),
@@ -93,33 +93,33 @@ class RoundTripIT {
     }
 
     @Test
-    void theConsoleShowsWhatIsStored() throws Exception {
+    void consoleShowsStoredObjects() throws Exception {
         new ConsoleScenario(cluster, s3, BUCKET).run();
     }
 
     @Test
-    void aRequestIsTracedThroughAllRoles() {
+    void tracesRequestThroughAllRoles() {
         new TraceScenario(collector, s3, BUCKET).run();
     }
 
     @Test
-    void whatIsDoneIsCounted() throws Exception {
+    void metricsCountRequests() throws Exception {
         KafkaAccess kafka = KafkaAccess.of("127.0.0.1:" + cluster.roles().ports().broker());
-        new MetricsScenario(folder.resolve("data"), kafka, s3, BUCKET).run();
+        new MetricsScenario(directory.resolve("data"), kafka, s3, BUCKET).run();
     }
 
     @Test
-    void anObjectIsShownWithItsNodesAndItsHistory() throws Exception {
-        new ObjectScenario(folder.resolve("data"), s3, BUCKET).run();
+    void showsObjectLocationAndHistory() throws Exception {
+        new ObjectScenario(directory.resolve("data"), s3, BUCKET).run();
     }
 
     @Test
-    void anObjectIsErasedOnRequest() {
-        new ErasureScenario(folder.resolve("data"), s3).run();
+    void erasesObject() {
+        new ErasureScenario(directory.resolve("data"), s3).run();
     }
 
     @Test
-    void whatIsUsedIsShown() {
+    void reportsUsage() {
         byte[] body = bytes(8_000_000);
         put("used", body);
         get("used", null);
@@ -150,10 +150,10 @@ class RoundTripIT {
  */
     private static List<JsonNode> usage(String... account) throws IOException {
         List<String> arguments = new ArrayList<>(List.of("usage", "--open", "--json", "--data"));
-        arguments.add(folder.resolve("data").toString());
+        arguments.add(directory.resolve("data").toString());
         arguments.addAll(List.of(account));
         List<JsonNode> lines = new ArrayList<>();
-        for (String line : Commands.said(arguments.toArray(String[]::new)).lines().toList()) {
+        for (String line : Commands.output(arguments.toArray(String[]::new)).lines().toList()) {
             lines.add(new ObjectMapper().readTree(line));
         }
         return lines;
@@ -163,33 +163,33 @@ class RoundTripIT {
  * The disk checks are not asserted, because they depend on the test machine.
  */
     @Test
-    void theDoctorFindsTheClusterWell() {
-        StringWriter said = new StringWriter();
-        int status = Commands.run(said, "doctor", "--data", folder.resolve("data").toString());
-        assertThat(said.toString())
+    void doctorReportsHealthyCluster() {
+        StringWriter output = new StringWriter();
+        int status = Commands.run(output, "doctor", "--data", directory.resolve("data").toString());
+        assertThat(output.toString())
                 .containsPattern("ok +brokers +1 reachable")
                 .containsPattern("ok +topics +[0-9]+ exist")
                 .containsPattern("ok +durability")
                 .containsPattern("ok +clocks")
                 .containsPattern("ok +ports")
                 .containsPattern("ok +certificates");
-        assertThat(status).isEqualTo(said.toString().contains("-> ") ? 1 : 0);
+        assertThat(status).isEqualTo(output.toString().contains("-> ") ? 1 : 0);
     }
 
     @Test
-    void aBucketComesBackFromTheDisksAlone() throws Exception {
-        new SalvageScenario(folder.resolve("data"), folder.resolve("disks"), s3).run();
+    void salvagesBucketFromDisks() throws Exception {
+        new SalvageScenario(directory.resolve("data"), directory.resolve("disks"), s3).run();
     }
 
     @Test
-    void theLogIsExportedToABucket() throws Exception {
-        new ExportScenario(cluster, folder).run();
+    void exportsLogToBucket() throws Exception {
+        new ExportScenario(cluster, directory).run();
     }
 
     @Test
     void kafkaConnectWritesPlacementsAsJson() throws Exception {
         put("placed", bytes(100_000));
-        new ConnectScenario(cluster.roles().ports().bootstrapServers(), folder.resolve("connect"))
+        new ConnectScenario(cluster.roles().ports().bootstrapServers(), directory.resolve("connect"))
                 .run();
     }
 
@@ -205,7 +205,7 @@ class RoundTripIT {
     }
 
     @Test
-    void manyAtOnceAndOverwritten() {
+    void handlesConcurrentPutsAndOverwrite() {
         List<CompletableFuture<PutObjectResponse>> puts = new ArrayList<>();
         List<byte[]> bodies = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
@@ -256,7 +256,7 @@ class RoundTripIT {
     }
 
     @Test
-    void whatIsDeletedIsGone() {
+    void deletedObjectIsGone() {
         put("gone", bytes(100_000));
         s3.deleteObject(b -> b.bucket(BUCKET).key("gone")).join();
         assertThat(list("gone")).isEmpty();
@@ -269,7 +269,7 @@ class RoundTripIT {
  * Reads past versions of both an inline object and a sharded object.
  */
     @Test
-    void thePastIsRead() {
+    void servesPointInTimeReads() {
         byte[] small = bytes(5_000);
         byte[] large = bytes(300_000);
         put("past/small", small);
@@ -317,7 +317,7 @@ class RoundTripIT {
  * Runs a dry run and then the restore, and checks that repeating it changes nothing.
  */
     @Test
-    void aBucketIsRewound() {
+    void restoresBucketToPointInTime() {
         byte[] small = bytes(5_000);
         byte[] large = bytes(5_000_000);
         byte[] same = bytes(70_000);
@@ -376,7 +376,7 @@ class RoundTripIT {
                                 "--prefix",
                                 "rewound/",
                                 "--data",
-                                folder.resolve("data").toString()));
+                                directory.resolve("data").toString()));
         arguments.addAll(List.of(options));
         assertThat(line.execute(arguments.toArray(String[]::new)))
                 .as("%s%s", out, err)

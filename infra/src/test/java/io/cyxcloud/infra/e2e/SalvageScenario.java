@@ -9,8 +9,8 @@ import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.infra.archive.ArchiveFolder;
-import io.cyxcloud.infra.archive.CutChain;
+import io.cyxcloud.infra.archive.ArchiveDirectory;
+import io.cyxcloud.infra.archive.ManifestChain;
 import io.cyxcloud.infra.archive.LogCopy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -48,7 +48,7 @@ final class SalvageScenario {
     private static final int INLINE_MAX = 16 << 10;
 
     private static final PathMatcher LOG_COPY =
-            FileSystems.getDefault().getPathMatcher("glob:**/" + LogCopy.FOLDER + "/*");
+            FileSystems.getDefault().getPathMatcher("glob:**/" + LogCopy.DIRECTORY + "/*");
 
     private final Path data;
     private final Path copy;
@@ -70,7 +70,7 @@ final class SalvageScenario {
         s3.createBucket(b -> b.bucket(BUCKET)).join();
         byte[] old = put("twice");
         byte[] now = put("twice");
-        byte[] parts = inParts("in parts");
+        byte[] parts = putMultipart("in parts");
         List<byte[]> small = putSmall();
         awaitInLogCopies(SMALL_OBJECTS);
         copyDisks();
@@ -88,8 +88,8 @@ final class SalvageScenario {
                                                         .toList())))
                 .join();
         s3.deleteBucket(b -> b.bucket(BUCKET)).join();
-        String said =
-                Commands.said(
+        String output =
+                Commands.output(
                         "salvage",
                         copy.toString(),
                         "--to",
@@ -101,13 +101,13 @@ final class SalvageScenario {
                         data.resolve("keys/master.key").toString(),
                         "--data",
                         data.toString());
-        assertThat(said)
+        assertThat(output)
                 .contains(
                         "%d versions of %d objects recovered".formatted(3 + SMALL_OBJECTS, 2 + SMALL_OBJECTS));
         for (int i = 0; i < SMALL_OBJECTS; i++) {
-            ResponseBytes<GetObjectResponse> back = get(i + "", null);
-            assertThat(back.asByteArrayUnsafe()).as("%d", i).isEqualTo(small.get(i));
-            assertThat(back.response().metadata()).containsEntry("colour", "blue");
+            ResponseBytes<GetObjectResponse> restored = get(i + "", null);
+            assertThat(restored.asByteArrayUnsafe()).as("%d", i).isEqualTo(small.get(i));
+            assertThat(restored.response().metadata()).containsEntry("colour", "blue");
         }
         assertThat(get("in parts", null).asByteArrayUnsafe()).isEqualTo(parts);
         ResponseBytes<GetObjectResponse> newest = get("twice", null);
@@ -115,12 +115,12 @@ final class SalvageScenario {
         assertThat(newest.response().contentType()).isEqualTo("text/x-lost");
         assertThat(newest.response().metadata()).containsEntry("colour", "blue");
         assertThat(newest.response().tagCount()).isEqualTo(1);
-        ObjectVersion behind =
+        ObjectVersion noncurrent =
                 s3.listObjectVersions(b -> b.bucket(BUCKET).prefix("twice"))
                         .join()
                         .versions()
                         .getLast();
-        assertThat(get("twice", behind.versionId()).asByteArrayUnsafe()).isEqualTo(old);
+        assertThat(get("twice", noncurrent.versionId()).asByteArrayUnsafe()).isEqualTo(old);
     }
 
     /**
@@ -155,7 +155,7 @@ final class SalvageScenario {
                 AsyncRequestBody.fromBytes(body));
     }
 
-    private byte[] inParts(String key) {
+    private byte[] putMultipart(String key) {
         byte[] body = bytes(PART + SMALL);
         String upload = s3.createMultipartUpload(b -> b.bucket(BUCKET).key(key)).join().uploadId();
         List<CompletedPart> parts =
@@ -208,11 +208,11 @@ final class SalvageScenario {
     }
 
     private static long committed(Path copy) throws IOException {
-        AvroCodec<ObjectEvent> codec = AvroCodec.ofEvents(ObjectEvent.class);
+        AvroCodec<ObjectEvent> codec = AvroCodec.forEvents(ObjectEvent.class);
         LongAdder count = new LongAdder();
-        CutChain chain = new CutChain(new ArchiveFolder(copy));
-        chain.walk(
-                chain.lastWhole(),
+        ManifestChain chain = new ManifestChain(new ArchiveDirectory(copy));
+        chain.scan(
+                chain.lastConsistent(),
                 (_, records) ->
                         records.stream()
                                 .filter(r -> r.topic().equals(Topics.OBJECT_EVENTS.name()))
@@ -237,7 +237,7 @@ final class SalvageScenario {
             tree.filter(Files::isRegularFile)
                     .filter(file ->
                             file.toString().endsWith(".seg")
-                                    || file.toString().contains(LogCopy.FOLDER))
+                                    || file.toString().contains(LogCopy.DIRECTORY))
                     .forEach(this::copy);
         }
     }

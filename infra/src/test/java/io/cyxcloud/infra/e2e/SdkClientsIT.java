@@ -41,7 +41,7 @@ import software.amazon.awssdk.transfer.s3.S3TransferManager;
 class SdkClientsIT {
     private static final String BUCKET = "sdk";
 
-    @TempDir private static Path folder;
+    @TempDir private static Path directory;
     private static NotificationScenario notifications;
     private static TestCluster cluster;
     private static S3AsyncClient crt;
@@ -52,7 +52,7 @@ class SdkClientsIT {
         notifications = new NotificationScenario();
         cluster =
                 TestCluster.start(
-                        folder.resolve("data"),
+                        directory.resolve("data"),
                         "placement.lifecycleDay=1s",
                         "gateway.bucketLogEvery=1s",
                         notifications.setting());
@@ -80,7 +80,7 @@ class SdkClientsIT {
     @Test
     void crtClientRoundTripsPartsAndSmallObjects() {
         for (int size : new int[] {0, 1, 100_000, 8 << 20, 30_000_001}) {
-            byte[] content = Objects.content("crt" + size, size);
+            byte[] content = TestBucketClient.content("crt" + size, size);
             crt.putObject(
                             b -> b.bucket(BUCKET).key("crt/" + size),
                             AsyncRequestBody.fromBytes(content))
@@ -102,27 +102,27 @@ class SdkClientsIT {
     }
 
     @Test
-    void tagsAreOfObjectsAndBuckets() {
+    void supportsObjectAndBucketTags() {
         new VersionScenario(netty, "tagged").tags();
     }
 
     @Test
-    void protectedVersionsStay() {
+    void objectLockProtectsVersions() {
         new VersionScenario(netty, "locked").objectLock();
     }
 
     @Test
-    void whatALifecycleLetsGoOfGoes() {
+    void lifecycleExpiresObjects() {
         new LifecycleScenario(netty, "lifecycle").run();
     }
 
     @Test
-    void targetsAreToldWhatHappensToObjects() throws Exception {
+    void deliversEventNotifications() throws Exception {
         notifications.run(cluster, netty, "telling");
     }
 
     @Test
-    void aBucketHasALogOfItsRequests() {
+    void deliversServerAccessLogs() {
         netty.createBucket(b -> b.bucket("logged")).join();
         netty.createBucket(b -> b.bucket("logs").objectOwnership(ObjectOwnership.OBJECT_WRITER))
                 .join();
@@ -167,36 +167,36 @@ class SdkClientsIT {
     }
 
     @Test
-    void aBucketHasAnInventoryOfItsObjects() throws Exception {
+    void deliversInventoryReport() throws Exception {
         new InventoryScenario(netty).run();
     }
 
     @Test
-    void bucketsHaveSettingsAndObjectsAttributes() throws Exception {
+    void supportsBucketSettingsAndObjectAttributes() throws Exception {
         SettingsScenario settings = new SettingsScenario(netty, "settings");
         settings.protection();
         settings.attributes();
         settings.cors(cluster.endpoint(), cluster.credentials());
-        settings.whatIsOff();
+        settings.unsupportedFeatures();
         settings.website(cluster.endpoint());
     }
 
     @Test
-    void objectsAreEncryptedByKeysOfClientsAndByNamedOnes() throws Exception {
-        var encryption = new EncryptionScenario(netty, "encrypted", folder.resolve("data"));
+    void supportsSseCAndSseKms() throws Exception {
+        var encryption = new EncryptionScenario(netty, "encrypted", directory.resolve("data"));
         encryption.clientKeys();
         encryption.namedKeys();
     }
 
     @Test
-    void usersHaveTheirOwnBucketsAndKeysCanBeTakenBack() throws Exception {
-        new UserScenario(folder.resolve("data"), cluster.endpoint())
+    void isolatesUsersAndRevokesKeys() throws Exception {
+        new UserScenario(directory.resolve("data"), cluster.endpoint())
                 .run(netty, cluster.credentials());
     }
 
     @Test
-    void aMultipartObjectHasTheChecksumOfAllItsBytes() {
-        byte[] content = Objects.content("whole", (5 << 20) + 77);
+    void multipartObjectHasFullObjectChecksum() {
+        byte[] content = TestBucketClient.content("whole", (5 << 20) + 77);
         String key = "whole";
         String id =
                 netty.createMultipartUpload(b ->
@@ -247,19 +247,19 @@ class SdkClientsIT {
     }
 
     @Test
-    void anUploadHasTenThousandParts() throws Exception {
+    void completesUploadWithTenThousandParts() throws Exception {
         new ManyPartsScenario(cluster, netty, "many-parts").run();
     }
 
     @Test
     void transferManagerRoundTripsASourceTree() throws IOException {
         Path sources = Path.of("..").toAbsolutePath().normalize();
-        Path tree = folder.resolve("tree");
+        Path tree = directory.resolve("tree");
         for (String module : new String[] {"ingest", "s3-gateway"}) {
             copy(sources.resolve(module).resolve("src"), tree.resolve(module));
         }
         Files.createFile(tree.resolve("empty file + % \u00e4.txt"));
-        Path back = folder.resolve("back");
+        Path back = directory.resolve("back");
         try (S3TransferManager transfers = S3TransferManager.builder().s3Client(netty).build()) {
             var up =
                     transfers
@@ -284,21 +284,21 @@ class SdkClientsIT {
     }
 
     @Test
-    void filesAreCopiedMirroredListedAndRemovedFromACommandLine() throws IOException {
-        new TransferScenario(folder.resolve("data"), folder.resolve("transfer"), "files").run();
+    void cliCopiesMirrorsListsAndRemoves() throws IOException {
+        new TransferScenario(directory.resolve("data"), directory.resolve("transfer"), "files").run();
     }
 
     /**
  * Use -Dfuzz=100000 for more requests and -Dseed=N to set the first seed.
  */
     @Test
-    void whateverIsSentIsAnsweredOrRefused() throws Exception {
-        new HostileClients(cluster, vitals(), netty)
+    void survivesFuzzedRequests() throws Exception {
+        new HostileClients(cluster, gatewayMetrics(), netty)
                 .fuzz(Integer.getInteger("fuzz", 3_000), Long.getLong("seed", 1));
     }
 
     @Test
-    void theClientOfMinioWorks() throws Exception {
+    void minioClientWorks() throws Exception {
         new MinioScenario(cluster.endpoint(), cluster.credentials().resolveCredentials()).run();
     }
 
@@ -307,14 +307,14 @@ class SdkClientsIT {
  */
     @Test
     void idleAndSlowConnectionsAndFloodsLeaveNothingBehind() throws Exception {
-        try (var crowd = new CrowdedGateway(cluster, vitals(), netty, "crowded")) {
+        try (var crowd = new CrowdedGateway(cluster, gatewayMetrics(), netty, "crowded")) {
             crowd.idleAndSlow();
             crowd.flood();
         }
     }
 
-    private static GatewayVitals vitals() throws IOException {
-        return new GatewayVitals(folder.resolve("data"));
+    private static GatewayMetricsProbe gatewayMetrics() throws IOException {
+        return new GatewayMetricsProbe(directory.resolve("data"));
     }
 
     private static void copy(Path from, Path to) throws IOException {

@@ -34,7 +34,7 @@ import software.amazon.awssdk.services.s3.presigner.S3Presigner;
  * Tests bucket settings and object attributes through the SDK, and CORS as a browser uses it.
  */
 final class SettingsScenario {
-    private static final String PAGE = "https://app.example.com";
+    private static final String ORIGIN = "https://app.example.com";
 
     private final S3AsyncClient s3;
     private final String bucket;
@@ -46,12 +46,12 @@ final class SettingsScenario {
     }
 
     void protection() {
-        refused(404, this::algorithm);
+        assertRejected(404, this::algorithm);
         encrypt("AES256");
         assertThat(algorithm()).isEqualTo(ServerSideEncryption.AES256);
-        refused(501, () -> encrypt("aws:kms:dsse"));
+        assertRejected(501, () -> encrypt("aws:kms:dsse"));
 
-        refused(404, () -> s3.getPublicAccessBlock(b -> b.bucket(bucket)).join());
+        assertRejected(404, () -> s3.getPublicAccessBlock(b -> b.bucket(bucket)).join());
         s3.putPublicAccessBlock(b ->
                         b.bucket(bucket)
                                 .publicAccessBlockConfiguration(
@@ -64,7 +64,7 @@ final class SettingsScenario {
         assertThat(block.blockPublicAcls()).isTrue();
         assertThat(block.ignorePublicAcls()).isFalse();
         s3.deletePublicAccessBlock(b -> b.bucket(bucket)).join();
-        refused(404, () -> s3.getPublicAccessBlock(b -> b.bucket(bucket)).join());
+        assertRejected(404, () -> s3.getPublicAccessBlock(b -> b.bucket(bucket)).join());
 
         assertThat(
                         s3.getBucketOwnershipControls(b -> b.bucket(bucket))
@@ -73,12 +73,12 @@ final class SettingsScenario {
                                 .rules())
                 .extracting(rule -> rule.objectOwnership())
                 .containsExactly(ObjectOwnership.BUCKET_OWNER_ENFORCED);
-        refused(
+        assertRejected(
                 400,
                 () ->
                         s3.putBucketAcl(b -> b.bucket(bucket).acl(BucketCannedACL.PUBLIC_READ))
                                 .join());
-        refused(
+        assertRejected(
                 400,
                 () ->
                         s3.putBucketAcl(b ->
@@ -92,18 +92,18 @@ final class SettingsScenario {
     /**
  * Checks that unsupported features are reported as disabled, can be set to disabled, and cannot be enabled.
  */
-    void whatIsOff() {
+    void unsupportedFeatures() {
         assertThat(s3.getBucketRequestPayment(b -> b.bucket(bucket)).join().payer())
                 .isEqualTo(Payer.BUCKET_OWNER);
-        pays(Payer.BUCKET_OWNER);
-        refused(501, () -> pays(Payer.REQUESTER));
+        setPayer(Payer.BUCKET_OWNER);
+        assertRejected(501, () -> setPayer(Payer.REQUESTER));
         assertThat(s3.getBucketAccelerateConfiguration(b -> b.bucket(bucket)).join().status())
                 .isNull();
         accelerate(BucketAccelerateStatus.SUSPENDED);
-        refused(501, () -> accelerate(BucketAccelerateStatus.ENABLED));
+        assertRejected(501, () -> accelerate(BucketAccelerateStatus.ENABLED));
     }
 
-    private void pays(Payer payer) {
+    private void setPayer(Payer payer) {
         s3.putBucketRequestPayment(
                         b -> b.bucket(bucket).requestPaymentConfiguration(c -> c.payer(payer)))
                 .join();
@@ -142,23 +142,23 @@ final class SettingsScenario {
                     .join();
         }
         try (RawConnection browser = new RawConnection(endpoint)) {
-            RawConnection.Answer page = visit(browser, "/docs/");
+            RawConnection.RawResponse page = visit(browser, "/docs/");
             assertThat(page.status()).isEqualTo(200);
-            assertThat(page.head()).containsIgnoringCase("\r\ncontent-type: text/html\r\n");
+            assertThat(page.headers()).containsIgnoringCase("\r\ncontent-type: text/html\r\n");
             assertThat(page.body()).isEqualTo("<p>docs/index.html");
-            RawConnection.Answer folder = visit(browser, "/docs");
-            assertThat(folder.status()).isEqualTo(302);
-            assertThat(folder.head()).containsIgnoringCase("\r\nlocation: /docs/\r\n");
-            RawConnection.Answer missing = visit(browser, "/none");
+            RawConnection.RawResponse directory = visit(browser, "/docs");
+            assertThat(directory.status()).isEqualTo(302);
+            assertThat(directory.headers()).containsIgnoringCase("\r\nlocation: /docs/\r\n");
+            RawConnection.RawResponse missing = visit(browser, "/none");
             assertThat(missing.status()).isEqualTo(404);
             assertThat(missing.body()).isEqualTo("<p>oops.html");
         }
     }
 
-    private RawConnection.Answer visit(RawConnection browser, String path) throws IOException {
+    private RawConnection.RawResponse visit(RawConnection browser, String path) throws IOException {
         browser.send(
                 "GET %s HTTP/1.1\r\nHost: %s.web.localhost:9000\r\n\r\n".formatted(path, bucket));
-        return java.util.Objects.requireNonNull(browser.answer(false, 10_000));
+        return java.util.Objects.requireNonNull(browser.readResponse(false, 10_000));
     }
 
     void attributes() {
@@ -179,14 +179,14 @@ final class SettingsScenario {
         assertThat(parts.objectParts().parts())
                 .extracting(part -> part.size())
                 .containsExactly(5L << 20);
-        refused(404, () -> attributes("none"));
+        assertRejected(404, () -> attributes("none"));
     }
 
     void cors(URI endpoint, AwsCredentialsProvider credentials)
             throws IOException, InterruptedException {
         try (HttpClient browser = HttpClient.newHttpClient()) {
             URI object = endpoint.resolve("/" + bucket + "/page");
-            refused(404, () -> s3.getBucketCors(b -> b.bucket(bucket)).join());
+            assertRejected(404, () -> s3.getBucketCors(b -> b.bucket(bucket)).join());
             assertThat(preflight(browser, object, "PUT").statusCode()).isEqualTo(403);
 
             CORSRule rule =
@@ -204,7 +204,7 @@ final class SettingsScenario {
 
             HttpResponse<String> allowed = preflight(browser, object, "PUT");
             assertThat(allowed.statusCode()).isEqualTo(200);
-            assertThat(header(allowed, "Access-Control-Allow-Origin")).isEqualTo(PAGE);
+            assertThat(header(allowed, "Access-Control-Allow-Origin")).isEqualTo(ORIGIN);
             assertThat(header(allowed, "Access-Control-Allow-Headers")).isEqualTo("content-type");
             assertThat(header(allowed, "Access-Control-Max-Age")).isEqualTo("60");
             assertThat(preflight(browser, object, "DELETE").statusCode()).isEqualTo(403);
@@ -212,7 +212,7 @@ final class SettingsScenario {
             URI signed = signed(endpoint, credentials, "page");
             HttpResponse<String> missing = get(browser, signed); // Error responses need CORS headers too.
             assertThat(missing.statusCode()).isEqualTo(404);
-            assertThat(header(missing, "Access-Control-Allow-Origin")).isEqualTo(PAGE);
+            assertThat(header(missing, "Access-Control-Allow-Origin")).isEqualTo(ORIGIN);
             s3.putObject(b -> b.bucket(bucket).key("page"), AsyncRequestBody.fromString("hello"))
                     .join();
             HttpResponse<String> found = get(browser, signed);
@@ -302,7 +302,7 @@ final class SettingsScenario {
         return browser.send(
                 HttpRequest.newBuilder(object)
                         .method("OPTIONS", BodyPublishers.noBody())
-                        .header("Origin", PAGE)
+                        .header("Origin", ORIGIN)
                         .header("Access-Control-Request-Method", method)
                         .header("Access-Control-Request-Headers", "content-type")
                         .build(),
@@ -312,7 +312,7 @@ final class SettingsScenario {
     private static HttpResponse<String> get(HttpClient browser, URI uri)
             throws IOException, InterruptedException {
         return browser.send(
-                HttpRequest.newBuilder(uri).header("Origin", PAGE).build(),
+                HttpRequest.newBuilder(uri).header("Origin", ORIGIN).build(),
                 BodyHandlers.ofString());
     }
 
@@ -320,7 +320,7 @@ final class SettingsScenario {
         return response.headers().firstValue(name).orElse(null);
     }
 
-    private static void refused(int status, Runnable call) {
-        assertThat(Objects.refusal(call).statusCode()).isEqualTo(status);
+    private static void assertRejected(int status, Runnable call) {
+        assertThat(TestBucketClient.rejection(call).statusCode()).isEqualTo(status);
     }
 }

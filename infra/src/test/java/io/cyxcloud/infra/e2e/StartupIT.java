@@ -3,7 +3,7 @@ package io.cyxcloud.infra.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.cyxcloud.infra.process.ProcessWork;
+import io.cyxcloud.infra.process.ProcessProgress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,13 +21,13 @@ class StartupIT {
     @TempDir private Path directory;
 
     @Test
-    void aSlowBrokerIsAwaitedAndSigtermStopsTheRestOfTheStartup() throws IOException {
+    void waitsForSlowBrokerAndSigtermAbortsStartup() throws IOException {
         try (DevProcess dev = start("kafka.waitMax=8s")) {
             ProcessHandle broker = dev.awaitBroker();
             for (int pauses = 0; pauses < 3; pauses++) { // The pauses add up to more than kafka.waitMax.
-                String before = ProcessWork.describe(broker);
+                String before = ProcessProgress.describe(broker);
                 await().atMost(DevProcess.WAIT_MAX)
-                        .until(() -> !ProcessWork.describe(broker).equals(before));
+                        .until(() -> !ProcessProgress.describe(broker).equals(before));
                 Shell.signal("STOP", broker);
                 await().during(Duration.ofSeconds(3)).until(dev.handle()::isAlive);
                 Shell.signal("CONT", broker);
@@ -48,7 +48,7 @@ class StartupIT {
     }
 
     @Test
-    void aStalledBrokerFailsTheStartupAndIsKilled() throws IOException {
+    void stalledBrokerFailsStartupAndIsKilled() throws IOException {
         try (DevProcess dev = start("kafka.waitMax=1s")) {
             ProcessHandle broker = dev.awaitBroker();
             Shell.signal("STOP", broker);
@@ -60,7 +60,7 @@ class StartupIT {
     }
 
     @Test
-    void aBrokerThatCannotStartIsReportedWithoutWaitingForAStall() throws IOException {
+    void reportsBrokerStartFailureImmediately() throws IOException {
         Files.writeString(Files.createDirectory(directory.resolve("data")).resolve("broker"), "");
         try (DevProcess dev = start("kafka.waitMax=1h", "dev.restart=false")) {
             assertThat(dev.awaitExitCode()).isOne();
@@ -69,7 +69,7 @@ class StartupIT {
     }
 
     @Test
-    void aSecondSignalKillsAChildThatHangs() throws IOException {
+    void secondSignalKillsHungChild() throws IOException {
         try (DevProcess dev = start()) {
             ProcessHandle broker = dev.awaitBroker();
             Shell.signal("STOP", broker);
@@ -85,7 +85,7 @@ class StartupIT {
     }
 
     @Test
-    void aStartingBrokerEndsWhenItsParentIsKilled() throws IOException {
+    void startingBrokerExitsWhenParentIsKilled() throws IOException {
         try (DevProcess dev = start()) {
             ProcessHandle broker = dev.awaitBroker();
             await().atMost(DevProcess.WAIT_MAX)

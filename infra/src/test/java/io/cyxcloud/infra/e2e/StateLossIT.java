@@ -28,18 +28,18 @@ import picocli.CommandLine;
  */
 class StateLossIT {
     @Test
-    void stateStoresAreRebuiltFromTheLog(@TempDir Path folder) throws Exception {
-        Path data = folder.resolve("data");
+    void stateStoresAreRebuiltFromTheLog(@TempDir Path directory) throws Exception {
+        Path data = directory.resolve("data");
         Map<String, Integer> written = new LinkedHashMap<>();
         List<String> before;
         try (TestCluster cluster = TestCluster.start(data, "dev.projection=true");
-                Objects objects = new Objects(cluster, "state")) {
+                TestBucketClient objects = new TestBucketClient(cluster, "state")) {
             objects.createBucket();
             String digestsThen = "";
             Instant then = Instant.EPOCH;
             for (int i = 0; i < 60; i++) {
                 if (i == 30) {
-                    digestsThen = printed("state", "digest", "--json", "--data", data.toString());
+                    digestsThen = stdout("state", "digest", "--json", "--data", data.toString());
                     then = Instant.now();
                     Instant last = then.plusMillis(1);
                     Awaitility.await().until(() -> Instant.now().isAfter(last));
@@ -54,19 +54,19 @@ class StateLossIT {
             assertThat(users(data, "key", "create", "alice")).contains("aws_secret_access_key");
             ProjectionScenario tables = new ProjectionScenario(data);
             tables.awaitObjects("state", written);
-            tables.theExamplesRun();
-            tables.theConsumerCounts();
-            tables.aResetBeginsAnew();
-            aReplayComesToTheSameState(data, folder);
-            aReplayToATimeComesToTheStateOfThatTime(data, folder, then, digestsThen);
+            tables.runExampleQueries();
+            tables.runExampleConsumer();
+            tables.resetTables();
+            assertReplayMatchesLiveState(data, directory);
+            assertReplayToTimeMatches(data, directory, then, digestsThen);
         }
         assertThat(before).containsExactlyInAnyOrderElementsOf(written.keySet());
         delete(data.resolve("state"));
         try (TestCluster cluster = TestCluster.start(data, "dev.projection=true");
-                Objects objects = new Objects(cluster, "state")) {
+                TestBucketClient objects = new TestBucketClient(cluster, "state")) {
             assertThat(objects.keys()).isEqualTo(before);
             written.forEach((key, size) ->
-                    assertThat(objects.get(key)).as(key).isEqualTo(Objects.content(key, size)));
+                    assertThat(objects.get(key)).as(key).isEqualTo(TestBucketClient.content(key, size)));
             assertThat(users(data, "key", "list", "alice")).containsPattern("[A-Z2-7]{20} +active");
             objects.put("afterwards", 70_000);
             assertThat(objects.keys()).contains("afterwards").hasSize(61);
@@ -79,8 +79,8 @@ class StateLossIT {
     /**
  * Takes the digests of the live stores and replays the log to their positions, as an operator would.
  */
-    private static void aReplayComesToTheSameState(Path data, Path folder) throws IOException {
-        Path digests = folder.resolve("digests.json");
+    private static void assertReplayMatchesLiveState(Path data, Path directory) throws IOException {
+        Path digests = directory.resolve("digests.json");
         StringWriter live = new StringWriter();
         assertThat(run(live, "state", "digest", "--json", "--data", data.toString())).isZero();
         Files.writeString(digests, live.toString());
@@ -92,17 +92,17 @@ class StateLossIT {
                                 "--to",
                                 digests.toString(),
                                 "--into",
-                                folder.resolve("replayed").toString(),
+                                directory.resolve("replayed").toString(),
                                 "--data",
                                 data.toString()))
                 .as(replayed.toString())
                 .isZero();
         assertThat(replayed.toString()).contains("equal, all 10 partitions");
-        assertThat(folder.resolve("replayed").resolve("objects-3")).isDirectory();
+        assertThat(directory.resolve("replayed").resolve("objects-3")).isDirectory();
     }
 
     private static String users(Path data, String... arguments) {
-        StringWriter said = new StringWriter();
+        StringWriter output = new StringWriter();
         String[] all =
                 Stream.of(
                                 Stream.of("user"),
@@ -110,32 +110,32 @@ class StateLossIT {
                                 Stream.of("--data", data.toString()))
                         .flatMap(part -> part)
                         .toArray(String[]::new);
-        assertThat(run(said, all)).as(said.toString()).isZero();
-        return said.toString();
+        assertThat(run(output, all)).as(output.toString()).isZero();
+        return output.toString();
     }
 
     /**
  * Chunk digests are not compared, because node acknowledgements may have arrived later.
  */
-    private static void aReplayToATimeComesToTheStateOfThatTime(
-            Path data, Path folder, Instant then, String digestsThen) throws IOException {
+    private static void assertReplayToTimeMatches(
+            Path data, Path directory, Instant then, String digestsThen) throws IOException {
         String replayed =
-                printed(
+                stdout(
                         "replay",
                         "--to",
                         then.toString(),
                         "--json",
                         "--into",
-                        folder.resolve("replayed-then").toString(),
+                        directory.resolve("replayed-then").toString(),
                         "--data",
                         data.toString());
-        assertThat(ofCommands(replayed)).hasSize(6).isEqualTo(ofCommands(digestsThen));
+        assertThat(nonChunkDigests(replayed)).hasSize(6).isEqualTo(nonChunkDigests(digestsThen));
     }
 
     /**
  * Returns the digests of the tables that depend only on commands, which is all except chunks.
  */
-    private static List<JsonNode> ofCommands(String digests) throws IOException {
+    private static List<JsonNode> nonChunkDigests(String digests) throws IOException {
         List<JsonNode> found = new ArrayList<>();
         for (JsonNode digest : new ObjectMapper().readTree(digests)) {
             if (!digest.required("table").asText().equals("CHUNKS")) {
@@ -145,7 +145,7 @@ class StateLossIT {
         return found;
     }
 
-    private static String printed(String... arguments) {
+    private static String stdout(String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         CommandLine line = CyxCloud.commandLine();
@@ -155,16 +155,16 @@ class StateLossIT {
         return out.toString();
     }
 
-    private static int run(StringWriter said, String... arguments) {
+    private static int run(StringWriter output, String... arguments) {
         CommandLine line = CyxCloud.commandLine();
-        line.setOut(new PrintWriter(said, true));
-        line.setErr(new PrintWriter(said, true));
+        line.setOut(new PrintWriter(output, true));
+        line.setErr(new PrintWriter(output, true));
         return line.execute(arguments);
     }
 
-    private static void delete(Path folder) throws IOException {
-        assertThat(folder).isDirectory();
-        try (Stream<Path> files = Files.walk(folder)) {
+    private static void delete(Path directory) throws IOException {
+        assertThat(directory).isDirectory();
+        try (Stream<Path> files = Files.walk(directory)) {
             files.sorted(Comparator.reverseOrder())
                     .forEach(file -> {
                         try {

@@ -35,7 +35,7 @@ public final class TestCluster implements AutoCloseable {
     /**
  * After a kill, a single metadata process takes half a minute to publish membership again.
  */
-    private static final Duration MEMBERSHIP_MAX = Duration.ofSeconds(90);
+    private static final Duration MEMBERSHIP_TIMEOUT = Duration.ofSeconds(90);
 
     /**
  * Shared by all test clients, because a separate event loop group takes two seconds to stop.
@@ -55,11 +55,11 @@ public final class TestCluster implements AutoCloseable {
     /**
  * Starts a cluster and returns once it accepts writes.
  */
-    public static TestCluster start(Path folder, String... settings) throws Exception {
+    public static TestCluster start(Path directory, String... settings) throws Exception {
         List<String> flags =
                 new ArrayList<>(
                         List.of(
-                                "dev.dataDir=" + folder,
+                                "dev.dataDir=" + directory,
                                 "gateway.port=0",
                                 "broker.port=0",
                                 "broker.controllerPort=0",
@@ -73,9 +73,9 @@ public final class TestCluster implements AutoCloseable {
                                 "ingest.bytesInFlightMax=64MiB"));
         flags.addAll(List.of(settings));
         DevCluster cluster = DevCluster.prepare(new ConfigLoader().flags(flags), LOG::warn);
-        if (DevContainer.isWanted()) {
+        if (DevContainer.isEnabled()) {
             cluster.close(); // The assigned ports are saved in the directory.
-            return new TestCluster(cluster, DevContainer.start(folder, flags));
+            return new TestCluster(cluster, DevContainer.start(directory, flags));
         }
         try {
             cluster.start();
@@ -134,7 +134,7 @@ public final class TestCluster implements AutoCloseable {
     /**
  * Returns whether a loopback port accepts connections.
  */
-    static boolean listens(int port) {
+    static boolean isListening(int port) {
         try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
             return true;
         } catch (IOException e) {
@@ -165,7 +165,7 @@ public final class TestCluster implements AutoCloseable {
  */
     public void awaitHealthy(int count) {
         Awaitility.await("healthy nodes")
-                .atMost(MEMBERSHIP_MAX)
+                .atMost(MEMBERSHIP_TIMEOUT)
                 .until(() -> view.map().healthyCount() == count);
     }
 

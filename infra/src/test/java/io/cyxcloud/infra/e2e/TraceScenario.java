@@ -2,8 +2,8 @@ package io.cyxcloud.infra.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.infra.trace.Collector;
-import io.cyxcloud.infra.trace.Collector.Told;
+import io.cyxcloud.infra.trace.FakeOtlpCollector;
+import io.cyxcloud.infra.trace.FakeOtlpCollector.ReceivedSpan;
 import io.opentelemetry.proto.trace.v1.Span;
 import java.time.Duration;
 import java.util.List;
@@ -16,17 +16,17 @@ import software.amazon.awssdk.services.s3.S3AsyncClient;
  * Checks that each request has one trace with spans from the gateway, metadata and the nodes.
  */
 final class TraceScenario {
-    private static final Duration SOON = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String KEY = "traced";
     private static final int ONE_CHUNK = 100_000;
     private static final int DATA_SHARDS = 10;
     private static final int SHARDS = 14;
 
-    private final Collector collector;
+    private final FakeOtlpCollector collector;
     private final S3AsyncClient s3;
     private final String bucket;
 
-    TraceScenario(Collector collector, S3AsyncClient s3, String bucket) {
+    TraceScenario(FakeOtlpCollector collector, S3AsyncClient s3, String bucket) {
         this.collector = collector;
         this.s3 = s3;
         this.bucket = bucket;
@@ -47,7 +47,7 @@ final class TraceScenario {
                         .responseMetadata()
                         .requestId();
         Awaitility.await()
-                .atMost(SOON)
+                .atMost(TIMEOUT)
                 .untilAsserted(() -> {
                     assertTrace(put, "put_object", "FindObjectOutcome", "shard put", SHARDS);
                     assertTrace(get, "get_object", "FindObject", "shard get", DATA_SHARDS);
@@ -55,31 +55,31 @@ final class TraceScenario {
     }
 
     private void assertTrace(
-            String requestId, String operation, String question, String shard, int nodesMin) {
-        List<Told> requests =
+            String requestId, String operation, String metadataSpan, String shardSpan, int nodesMin) {
+        List<ReceivedSpan> requests =
                 collector.spans().stream()
-                        .filter(told -> told.attribute("cyx.request").equals(requestId))
+                        .filter(exported -> exported.attribute("cyx.request").equals(requestId))
                         .toList();
         assertThat(requests)
                 .singleElement()
-                .returns("gateway", Told::role)
-                .returns(operation, Told::name);
+                .returns("gateway", ReceivedSpan::role)
+                .returns(operation, ReceivedSpan::name);
         Span request = requests.getFirst().span();
-        List<Told> below =
+        List<ReceivedSpan> children =
                 collector.spans().stream()
-                        .filter(told -> told.span().getTraceId().equals(request.getTraceId()))
-                        .filter(told -> !told.span().getParentSpanId().isEmpty())
+                        .filter(exported -> exported.span().getTraceId().equals(request.getTraceId()))
+                        .filter(exported -> !exported.span().getParentSpanId().isEmpty())
                         .toList();
-        assertThat(below)
-                .allMatch(told -> told.span().getParentSpanId().equals(request.getSpanId()));
-        assertThat(below)
-                .filteredOn(told -> told.role().equals("metadata"))
-                .extracting(Told::name)
-                .contains(question);
-        assertThat(below)
-                .filteredOn(told -> told.role().equals("node"))
-                .allMatch(told -> told.name().equals(shard))
-                .extracting(told -> told.attribute("cyx.node"))
+        assertThat(children)
+                .allMatch(exported -> exported.span().getParentSpanId().equals(request.getSpanId()));
+        assertThat(children)
+                .filteredOn(exported -> exported.role().equals("metadata"))
+                .extracting(ReceivedSpan::name)
+                .contains(metadataSpan);
+        assertThat(children)
+                .filteredOn(exported -> exported.role().equals("node"))
+                .allMatch(exported -> exported.name().equals(shardSpan))
+                .extracting(exported -> exported.attribute("cyx.node"))
                 .hasSizeGreaterThanOrEqualTo(nodesMin)
                 .doesNotHaveDuplicates();
     }

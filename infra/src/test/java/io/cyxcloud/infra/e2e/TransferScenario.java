@@ -11,55 +11,55 @@ import java.util.Arrays;
  * Copies files to and from a bucket with the CLI.
  */
 final class TransferScenario {
-    private static final int IN_PARTS = 40_000_000;
+    private static final int MULTIPART_BYTES = 40_000_000;
 
     private final String data;
-    private final Path folder;
+    private final Path directory;
     private final String bucket;
 
     /**
  * Creates the scenario.
- * @param folder a new directory
+ * @param directory a new directory
  * @param bucket the name of a bucket that does not exist yet
  */
-    TransferScenario(Path data, Path folder, String bucket) {
+    TransferScenario(Path data, Path directory, String bucket) {
         this.data = data.toString();
-        this.folder = folder;
+        this.directory = directory;
         this.bucket = "s3://" + bucket;
     }
 
     void run() throws IOException {
-        Path tree = folder.resolve("tree");
-        write(tree.resolve("large"), IN_PARTS);
+        Path tree = directory.resolve("tree");
+        write(tree.resolve("large"), MULTIPART_BYTES);
         write(tree.resolve("a b/\u00e4"), 1_000);
         write(tree.resolve("a b/empty"), 0);
-        var _ = said("mb", bucket);
-        assertThat(said("ls")).contains("files");
-        oneFile(tree);
-        String there = bucket + "/copied";
-        assertThat(said("cp", "-r", tree.toString(), there)).contains("3 of 3 files copied");
-        assertThat(said("ls", there + "/")).contains("copied/a b/", "40,000,000  copied/large");
-        assertThat(said("ls", "-r", there).lines()).hasSize(3);
+        var _ = cli("mb", bucket);
+        assertThat(cli("ls")).contains("files");
+        copySingleFile(tree);
+        String remote = bucket + "/copied";
+        assertThat(cli("cp", "-r", tree.toString(), remote)).contains("3 of 3 files copied");
+        assertThat(cli("ls", remote + "/")).contains("copied/a b/", "40,000,000  copied/large");
+        assertThat(cli("ls", "-r", remote).lines()).hasSize(3);
 
-        Path back = folder.resolve("back");
-        assertThat(said("mirror", there, back.toString())).contains("3 of 3 files copied");
+        Path back = directory.resolve("back");
+        assertThat(cli("mirror", remote, back.toString())).contains("3 of 3 files copied");
         assertThat(back.resolve("large")).hasSameBinaryContentAs(tree.resolve("large"));
         assertThat(back.resolve("a b/\u00e4")).hasSameBinaryContentAs(tree.resolve("a b/\u00e4"));
-        assertThat(said("mirror", there, back.toString())).contains("0 of 0", "3 unchanged");
+        assertThat(cli("mirror", remote, back.toString())).contains("0 of 0", "3 unchanged");
 
         write(back.resolve("a b/new"), 10);
         Files.delete(back.resolve("large"));
-        assertThat(said("mirror", "--delete", "--dry-run", back.toString(), there).lines())
+        assertThat(cli("mirror", "--delete", "--dry-run", back.toString(), remote).lines())
                 .containsExactly("copy a b/new", "delete large");
-        assertThat(said("mirror", "--delete", back.toString(), there))
+        assertThat(cli("mirror", "--delete", back.toString(), remote))
                 .contains("1 of 1 files copied", "2 unchanged, 1 deleted");
-        assertThat(said("cp", "-r", there, bucket + "/again")).contains("3 of 3 files copied");
+        assertThat(cli("cp", "-r", remote, bucket + "/again")).contains("3 of 3 files copied");
 
-        directly(back, there);
+        copyDirect(back, remote);
 
-        assertThat(said("rm", "-r", there)).contains("3 deleted");
-        assertThat(said("ls", "-r", there)).isEmpty();
-        assertThat(Commands.said(1, "mirror", "--delete", there, back.toString(), "--data", data))
+        assertThat(cli("rm", "-r", remote)).contains("3 deleted");
+        assertThat(cli("ls", "-r", remote)).isEmpty();
+        assertThat(Commands.output(1, "mirror", "--delete", remote, back.toString(), "--data", data))
                 .contains("refusing to delete everything");
         assertThat(back.resolve("a b/new")).exists();
     }
@@ -67,37 +67,37 @@ final class TransferScenario {
     /**
  * Uses {@code --direct}, which bypasses the cluster's gateway.
  */
-    private void directly(Path tree, String there) throws IOException {
+    private void copyDirect(Path tree, String remote) throws IOException {
         write(tree.resolve("direct"), 3_000_000);
-        assertThat(said("mirror", tree.toString(), there, "--direct")).contains("1 of 1", "3 unchanged");
-        Path back = folder.resolve("direct");
-        assertThat(said("cp", there + "/direct", back.toString(), "--json"))
+        assertThat(cli("mirror", tree.toString(), remote, "--direct")).contains("1 of 1", "3 unchanged");
+        Path back = directory.resolve("direct");
+        assertThat(cli("cp", remote + "/direct", back.toString(), "--json"))
                 .contains("\"copied\":1,\"failed\":0,\"bytes\":3000000");
         assertThat(back).hasSameBinaryContentAs(tree.resolve("direct"));
-        assertThat(said("rm", there + "/direct", "--direct", "--json")).contains("{\"deleted\":1}");
+        assertThat(cli("rm", remote + "/direct", "--direct", "--json")).contains("{\"deleted\":1}");
         Files.delete(tree.resolve("direct"));
     }
 
-    private void oneFile(Path tree) {
+    private void copySingleFile(Path tree) {
         Path file = tree.resolve("a b/\u00e4");
-        assertThat(said("cp", file.toString(), bucket + "/one/")).contains("1 of 1 files copied");
-        Path back = folder.resolve("one");
-        assertThat(said("cp", bucket + "/one/\u00e4", back.toString())).contains("1 of 1");
+        assertThat(cli("cp", file.toString(), bucket + "/one/")).contains("1 of 1 files copied");
+        Path back = directory.resolve("one");
+        assertThat(cli("cp", bucket + "/one/\u00e4", back.toString())).contains("1 of 1");
         assertThat(back).hasSameBinaryContentAs(file);
-        assertThat(said("rm", bucket + "/one/\u00e4")).contains("1 deleted");
-        assertThat(Commands.said(1, "rm", bucket + "/one/\u00e4", "--data", data))
+        assertThat(cli("rm", bucket + "/one/\u00e4")).contains("1 deleted");
+        assertThat(Commands.output(1, "rm", bucket + "/one/\u00e4", "--data", data))
                 .contains("there is no such object");
     }
 
     private static void write(Path file, int size) throws IOException {
         Files.createDirectories(file.getParent());
-        Files.write(file, Objects.content(file.getFileName().toString(), size));
+        Files.write(file, TestBucketClient.content(file.getFileName().toString(), size));
     }
 
-    private String said(String... arguments) {
+    private String cli(String... arguments) {
         String[] all = Arrays.copyOf(arguments, arguments.length + 2);
         all[arguments.length] = "--data";
         all[arguments.length + 1] = data;
-        return Commands.said(all);
+        return Commands.output(all);
     }
 }

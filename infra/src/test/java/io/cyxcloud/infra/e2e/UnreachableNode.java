@@ -7,7 +7,7 @@ import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.infra.config.ConfigLoader;
-import io.cyxcloud.infra.pki.ClusterAuthority;
+import io.cyxcloud.infra.pki.CertificateAuthority;
 import io.cyxcloud.infra.process.ChildProcess;
 import io.cyxcloud.infra.roles.RoleKind;
 import io.cyxcloud.shardstore.client.ShardClient;
@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A node in a separate process inside a {@link Enclave}, which accepts no inbound connections. It joins a cluster through a relay, stores shards and serves them.
+ * A node in a separate process inside a {@link NatNamespace}, which accepts no inbound connections. It joins a cluster through a relay, stores shards and serves them.
  */
 final class UnreachableNode implements AutoCloseable {
     private static final String ORIGIN = "test";
@@ -42,48 +42,48 @@ final class UnreachableNode implements AutoCloseable {
 
     private final TestCluster cluster;
     private final Path data;
-    private final Enclave enclave;
-    private final NodeEndpoint at;
+    private final NatNamespace namespace;
+    private final NodeEndpoint relayEndpoint;
     private final AutoCloseable relay;
     private final ChildProcess process;
 
-    UnreachableNode(TestCluster cluster, Path data, Enclave enclave) throws Exception {
+    UnreachableNode(TestCluster cluster, Path data, NatNamespace namespace) throws Exception {
         this.cluster = cluster;
         this.data = data;
-        this.enclave = enclave;
-        this.at = new NodeEndpoint("127.0.0.1", freePort());
+        this.namespace = namespace;
+        this.relayEndpoint = new NodeEndpoint("127.0.0.1", freePort());
         this.relay =
                 RoleKind.RELAY.start(
-                        as(PeerRole.RELAY, "r1")
-                                .set("relay.port", String.valueOf(at.port()), ORIGIN)
+                        configFor(PeerRole.RELAY, "r1")
+                                .set("relay.port", String.valueOf(relayEndpoint.port()), ORIGIN)
                                 .load(),
                         _ -> {});
-        Path folder = data.resolve("joined").resolve(ID.value());
-        Path file = folder.resolve("node.yaml");
-        Files.createDirectories(folder);
+        Path directory = data.resolve("joined").resolve(ID.value());
+        Path file = directory.resolve("node.yaml");
+        Files.createDirectories(directory);
         Files.writeString(
                 file,
-                as(PeerRole.NODE, ID.value())
+                configFor(PeerRole.NODE, ID.value())
                         .set("node.id", ID.value(), ORIGIN)
                         .set("node.datacenter", "home", ORIGIN)
-                        .set("node.relays", at.toString(), ORIGIN)
-                        .set("node.dataDir", folder.resolve("shards").toString(), ORIGIN)
+                        .set("node.relays", relayEndpoint.toString(), ORIGIN)
+                        .set("node.dataDir", directory.resolve("shards").toString(), ORIGIN)
                         .set("node.capacity", "4GiB", ORIGIN)
                         // The namespace has no loopback interface of its own.
                         .set("metrics.host", "0.0.0.0", ORIGIN)
                         .toYaml());
         this.process =
-                enclave.within(() ->
+                namespace.within(() ->
                         ChildProcess.start(
                                 new ChildProcess.Spec(
                                         ID.value(),
-                                        ShortLives.flags(RoleKind.NODE),
+                                        ShortLivedJvmFlags.flags(RoleKind.NODE),
                                         List.of("node", "--config", file.toString()),
-                                        folder.resolve("node.log"),
-                                        folder.resolve("node.pid"))));
+                                        directory.resolve("node.log"),
+                                        directory.resolve("node.pid"))));
     }
 
-    private ConfigLoader as(PeerRole role, String name) throws IOException {
+    private ConfigLoader configFor(PeerRole role, String name) throws IOException {
         TlsFiles tls = certificate(role, name);
         return cluster.roles()
                 .configuration(cluster.nodeNames().getFirst())
@@ -93,19 +93,19 @@ final class UnreachableNode implements AutoCloseable {
     }
 
     private TlsFiles certificate(PeerRole role, String name) throws IOException {
-        return ClusterAuthority.openOrCreate(data.resolve("pki"), Clock.systemUTC())
-                .issueOnce(new PeerIdentity(role, name), List.of());
+        return CertificateAuthority.openOrCreate(data.resolve("pki"), Clock.systemUTC())
+                .issueIfAbsent(new PeerIdentity(role, name), List.of());
     }
 
     /**
  * Writes objects until the node stores a shard, then verifies its shards.
  */
-    void storeAndServe(Objects objects) throws Exception {
+    void storeAndServe(TestBucketClient objects) throws Exception {
         cluster.awaitHealthy(cluster.nodeNames().size() + 1);
         assertThatThrownBy(
                         () -> {
                             try (Socket socket = new Socket()) {
-                                socket.connect(new InetSocketAddress(enclave.address(), 7101), 300);
+                                socket.connect(new InetSocketAddress(namespace.address(), 7101), 300);
                             }
                         })
                 .as("inbound connections are dropped")
@@ -115,21 +115,21 @@ final class UnreachableNode implements AutoCloseable {
                 new ShardClient(
                         ShardClientConfig.standard(), certificate(PeerRole.OPERATOR, "local"))) {
             int count = 0;
-            List<ShardPage.Entry> held = List.of();
-            while (held.isEmpty() && count < OBJECTS_MAX) {
+            List<ShardPage.Entry> stored = List.of();
+            while (stored.isEmpty() && count < OBJECTS_MAX) {
                 objects.put("home/" + count++, SIZE);
-                held =
-                        client.list(ID, at, ShardRange.all(), 100)
+                stored =
+                        client.list(ID, relayEndpoint, ShardRange.all(), 100)
                                 .get(10, TimeUnit.SECONDS)
                                 .shards();
             }
-            assertThat(held).as("the node's shards of %d objects", count).isNotEmpty();
-            for (ShardPage.Entry entry : held) {
-                assertThat(client.verify(ID, at, entry.id()).get(10, TimeUnit.SECONDS))
+            assertThat(stored).as("the node's shards of %d objects", count).isNotEmpty();
+            for (ShardPage.Entry entry : stored) {
+                assertThat(client.verify(ID, relayEndpoint, entry.id()).get(10, TimeUnit.SECONDS))
                         .isEqualTo(entry.stat());
             }
             for (int i = 0; i < count; i++) {
-                assertThat(objects.get("home/" + i)).isEqualTo(Objects.content("home/" + i, SIZE));
+                assertThat(objects.get("home/" + i)).isEqualTo(TestBucketClient.content("home/" + i, SIZE));
             }
         }
     }

@@ -41,12 +41,12 @@ final class UserScenario {
     /**
  * A gateway applies a change within two seconds after the command returns.
  */
-    private static final Duration TOLD_MAX = Duration.ofSeconds(2);
+    private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(2);
 
     /**
  * Gateways refresh bucket quotas every two seconds.
  */
-    private static final Duration QUOTA_TOLD_MAX = Duration.ofSeconds(5);
+    private static final Duration QUOTA_PROPAGATION_TIMEOUT = Duration.ofSeconds(5);
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -71,70 +71,70 @@ final class UserScenario {
     void run(S3AsyncClient root, AwsCredentialsProvider rootKey) throws IOException {
         User alice = user("alice");
         User bob = user("bob");
-        try (S3AsyncClient hers = alice.s3();
-                S3AsyncClient his = bob.s3()) {
-            hers.createBucket(b -> b.bucket("of-alice")).join();
-            hers.putObject(b -> b.bucket("of-alice").key("k"), AsyncRequestBody.fromString("hers"))
+        try (S3AsyncClient aliceS3 = alice.s3();
+                S3AsyncClient bobS3 = bob.s3()) {
+            aliceS3.createBucket(b -> b.bucket("of-alice")).join();
+            aliceS3.putObject(b -> b.bucket("of-alice").key("k"), AsyncRequestBody.fromString("hers"))
                     .join();
-            his.createBucket(b -> b.bucket("of-bob")).join();
-            assertThat(buckets(hers)).containsExactly("of-alice");
-            assertThat(buckets(his)).containsExactly("of-bob");
+            bobS3.createBucket(b -> b.bucket("of-bob")).join();
+            assertThat(buckets(aliceS3)).containsExactly("of-alice");
+            assertThat(buckets(bobS3)).containsExactly("of-bob");
             assertThat(buckets(root)).doesNotContain("of-alice", "of-bob");
-            refused("AccessDenied", () -> get(his));
-            refused(
+            assertRejected("AccessDenied", () -> get(bobS3));
+            assertRejected(
                     "BucketAlreadyExists",
-                    () -> his.createBucket(b -> b.bucket("of-alice")).join());
+                    () -> bobS3.createBucket(b -> b.bucket("of-alice")).join());
             assertThat(get(root)).isEqualTo("hers");
 
-            quotas(hers);
-            policies(his);
+            quotas(aliceS3);
+            policies(bobS3);
             iam(rootKey);
             ok("key", "disable", alice.accessKey());
             Awaitility.await()
-                    .atMost(TOLD_MAX)
-                    .untilAsserted(() -> refused("InvalidAccessKeyId", () -> get(hers)));
+                    .atMost(PROPAGATION_TIMEOUT)
+                    .untilAsserted(() -> assertRejected("InvalidAccessKeyId", () -> get(aliceS3)));
             ok("key", "enable", alice.accessKey());
-            Awaitility.await().atMost(TOLD_MAX).ignoreExceptions().until(() -> get(hers) != null);
+            Awaitility.await().atMost(PROPAGATION_TIMEOUT).ignoreExceptions().until(() -> get(aliceS3) != null);
             commands(alice);
             Awaitility.await()
-                    .atMost(TOLD_MAX)
-                    .untilAsserted(() -> refused("InvalidAccessKeyId", () -> get(hers)));
+                    .atMost(PROPAGATION_TIMEOUT)
+                    .untilAsserted(() -> assertRejected("InvalidAccessKeyId", () -> get(aliceS3)));
             assertThat(get(root)).isEqualTo("hers");
         }
-        isSealed(alice);
-        isSealed(bob);
+        assertSecretEncrypted(alice);
+        assertSecretEncrypted(bob);
     }
 
     /**
  * Tests a user quota and then a bucket quota.
  */
-    private void quotas(S3AsyncClient hers) {
+    private void quotas(S3AsyncClient aliceS3) {
         assertThat(ok("quota", "alice", "--objects", "1").out()).contains("1 objects");
-        full(hers);
+        awaitQuotaExceeded(aliceS3);
         ok("quota", "alice", "--objects", "0");
-        String[] ofBucket = {"bucket", "quota", "of-alice", "--data", data.toString()};
-        assertThat(run(Stream.concat(Stream.of(ofBucket), Stream.of("--size", "5"))).out())
+        String[] bucketQuota = {"bucket", "quota", "of-alice", "--data", data.toString()};
+        assertThat(run(Stream.concat(Stream.of(bucketQuota), Stream.of("--size", "5"))).out())
                 .contains("up to 5 and any number of objects", "it has 4 bytes in 1 objects");
-        full(hers);
-        run(Stream.concat(Stream.of(ofBucket), Stream.of("--size", "0")));
+        awaitQuotaExceeded(aliceS3);
+        run(Stream.concat(Stream.of(bucketQuota), Stream.of("--size", "0")));
         Awaitility.await()
-                .atMost(QUOTA_TOLD_MAX)
+                .atMost(QUOTA_PROPAGATION_TIMEOUT)
                 .ignoreExceptions()
-                .until(() -> write(hers) != null);
+                .until(() -> write(aliceS3) != null);
     }
 
-    private static void full(S3AsyncClient hers) {
+    private static void awaitQuotaExceeded(S3AsyncClient aliceS3) {
         Awaitility.await()
-                .atMost(QUOTA_TOLD_MAX)
-                .untilAsserted(() -> refused("QuotaExceeded", () -> write(hers)));
-        assertThat(get(hers)).isEqualTo("hers");
+                .atMost(QUOTA_PROPAGATION_TIMEOUT)
+                .untilAsserted(() -> assertRejected("QuotaExceeded", () -> write(aliceS3)));
+        assertThat(get(aliceS3)).isEqualTo("hers");
     }
 
     /**
  * Overwrites the same four-byte object, so that usage never grows.
  */
-    private static PutObjectResponse write(S3AsyncClient hers) {
-        return hers.putObject(
+    private static PutObjectResponse write(S3AsyncClient aliceS3) {
+        return aliceS3.putObject(
                         b -> b.bucket("of-alice").key("k"), AsyncRequestBody.fromString("hers"))
                 .join();
     }
@@ -142,29 +142,29 @@ final class UserScenario {
     /**
  * Checks that a user policy, and then a group policy, grants Bob access to Alice's bucket until it is removed.
  */
-    private void policies(S3AsyncClient his) throws IOException {
+    private void policies(S3AsyncClient bobS3) throws IOException {
         Path file = data.resolveSibling("policy.json");
         Files.writeString(file, READS);
         ok("policy", "set", "bob", "reads", file.toString());
-        Awaitility.await().atMost(TOLD_MAX).ignoreExceptions().until(() -> get(his) != null);
+        Awaitility.await().atMost(PROPAGATION_TIMEOUT).ignoreExceptions().until(() -> get(bobS3) != null);
         assertThat(ok("policy", "list", "bob").out()).startsWith("reads {\"Statement\":");
-        failed("delete them first", "delete", "bob");
+        assertFails("delete them first", "delete", "bob");
         ok("policy", "delete", "bob", "reads");
-        closed(his);
+        awaitAccessDenied(bobS3);
 
         ok("group", "create", "staff");
         ok("policy", "set", "--group", "staff", "reads", file.toString());
         ok("group", "add", "staff", "bob");
-        Awaitility.await().atMost(TOLD_MAX).ignoreExceptions().until(() -> get(his) != null);
+        Awaitility.await().atMost(PROPAGATION_TIMEOUT).ignoreExceptions().until(() -> get(bobS3) != null);
         assertThat(ok("group", "list").out()).containsPattern("staff +1 +bob");
-        failed("has members", "group", "delete", "staff");
+        assertFails("has members", "group", "delete", "staff");
         ok("group", "remove", "staff", "bob");
-        closed(his);
-        failed("has policies", "group", "delete", "staff");
+        awaitAccessDenied(bobS3);
+        assertFails("has policies", "group", "delete", "staff");
         ok("policy", "delete", "--group", "staff", "reads");
         ok("group", "delete", "staff");
         Files.writeString(file, "{\"Statement\": {\"Effect\": \"Allow\"}}");
-        failed("A statement needs either", "policy", "set", "bob", "reads", file.toString());
+        assertFails("A statement needs either", "policy", "set", "bob", "reads", file.toString());
     }
 
     /**
@@ -184,11 +184,11 @@ final class UserScenario {
                             .policy()
                             .arn();
             iam.attachUserPolicy(b -> b.userName("dave").policyArn(policy));
-            try (S3AsyncClient daves = s3(key.accessKeyId(), key.secretAccessKey())) {
+            try (S3AsyncClient daveS3 = s3(key.accessKeyId(), key.secretAccessKey())) {
                 Awaitility.await()
-                        .atMost(TOLD_MAX)
+                        .atMost(PROPAGATION_TIMEOUT)
                         .ignoreExceptions()
-                        .until(() -> get(daves) != null);
+                        .until(() -> get(daveS3) != null);
             }
             assertThat(iam.listUsers().users())
                     .extracting(software.amazon.awssdk.services.iam.model.User::userName)
@@ -202,10 +202,10 @@ final class UserScenario {
         }
     }
 
-    private static void closed(S3AsyncClient his) {
+    private static void awaitAccessDenied(S3AsyncClient bobS3) {
         Awaitility.await()
-                .atMost(TOLD_MAX)
-                .untilAsserted(() -> refused("AccessDenied", () -> get(his)));
+                .atMost(PROPAGATION_TIMEOUT)
+                .untilAsserted(() -> assertRejected("AccessDenied", () -> get(bobS3)));
     }
 
     /**
@@ -216,16 +216,16 @@ final class UserScenario {
         JsonNode key = JSON.readTree(ok("key", "list", "alice", "--json").out());
         assertThat(key.get("accessKey").asText()).isEqualTo(alice.accessKey());
         assertThat(key.get("status").asText()).isEqualTo("ACTIVE");
-        failed("user alice already exists", "create", "alice");
-        failed("delete them first", "delete", "alice");
+        assertFails("user alice already exists", "create", "alice");
+        assertFails("delete them first", "delete", "alice");
         ok("key", "create", "alice");
-        failed("which is the limit", "key", "create", "alice");
-        failed("cyxcloud user list", "key", "create", "carol");
+        assertFails("which is the limit", "key", "create", "alice");
+        assertFails("cyxcloud user list", "key", "create", "carol");
         for (String line : ok("key", "list", "alice", "--json").out().lines().toList()) {
             ok("key", "delete", JSON.readTree(line).get("accessKey").asText());
         }
         ok("delete", "alice");
-        failed("there is no user alice", "key", "list", "alice");
+        assertFails("there is no user alice", "key", "list", "alice");
     }
 
     private User user(String name) throws IOException {
@@ -234,7 +234,7 @@ final class UserScenario {
         String accessKey = pair.get("accessKey").asText();
         String secret = pair.get("secret").asText();
         S3AsyncClient s3 = s3(accessKey, secret);
-        Awaitility.await().atMost(TOLD_MAX).ignoreExceptions().until(() -> buckets(s3).isEmpty());
+        Awaitility.await().atMost(PROPAGATION_TIMEOUT).ignoreExceptions().until(() -> buckets(s3).isEmpty());
         return new User(name, accessKey, secret, s3);
     }
 
@@ -256,10 +256,10 @@ final class UserScenario {
         return run;
     }
 
-    private void failed(String why, String... arguments) {
+    private void assertFails(String message, String... arguments) {
         Run run = run(arguments);
         assertThat(run.code()).isEqualTo(1);
-        assertThat(run.err()).startsWith("cyxcloud: ").contains(why).hasLineCount(1);
+        assertThat(run.err()).startsWith("cyxcloud: ").contains(message).hasLineCount(1);
     }
 
     private Run run(String... arguments) {
@@ -291,7 +291,7 @@ final class UserScenario {
                 .asUtf8String();
     }
 
-    private static void refused(String code, ThrowingCallable call) {
+    private static void assertRejected(String code, ThrowingCallable call) {
         assertThatThrownBy(call)
                 .isInstanceOf(CompletionException.class)
                 .cause()
@@ -303,16 +303,16 @@ final class UserScenario {
     /**
  * Checks that the secret appears in plaintext in neither the identity topics nor the identity state store.
  */
-    private void isSealed(User user) throws IOException {
-        StringBuilder kept = new StringBuilder();
+    private void assertSecretEncrypted(User user) throws IOException {
+        StringBuilder stored = new StringBuilder();
         try (Stream<Path> files = Files.walk(data)) {
             for (Path file :
                     files.filter(f -> f.toString().contains("identity"))
                             .filter(Files::isRegularFile)
                             .toList()) {
-                kept.append(Files.readString(file, StandardCharsets.ISO_8859_1));
+                stored.append(Files.readString(file, StandardCharsets.ISO_8859_1));
             }
         }
-        assertThat(kept).contains(user.accessKey()).doesNotContain(user.secret());
+        assertThat(stored).contains(user.accessKey()).doesNotContain(user.secret());
     }
 }

@@ -45,7 +45,7 @@ final class VersionScenario {
         assertThat(List.of(small, large)).doesNotContain("null").doesNotHaveDuplicates();
         assertThat(get("k", small)).hasSize(11);
         assertThat(get("k", "null")).hasSize(10);
-        assertThat(get("k", null)).isEqualTo(Objects.content("k", 200_000));
+        assertThat(get("k", null)).isEqualTo(TestBucketClient.content("k", 200_000));
         assertThat(listed()).containsExactly(large, small, "null");
 
         DeleteObjectResponse deleted = s3.deleteObject(b -> b.bucket(bucket).key("k")).join();
@@ -172,7 +172,7 @@ final class VersionScenario {
     private String put(String key, int sizeBytes) {
         return s3.putObject(
                         b -> b.bucket(bucket).key(key),
-                        AsyncRequestBody.fromBytes(Objects.content(key, sizeBytes)))
+                        AsyncRequestBody.fromBytes(TestBucketClient.content(key, sizeBytes)))
                 .join()
                 .versionId();
     }

@@ -1,9 +1,9 @@
 package io.cyxcloud.infra.linearizability;
 
-import io.cyxcloud.infra.linearizability.Answer.Done;
-import io.cyxcloud.infra.linearizability.Answer.Refused;
-import io.cyxcloud.infra.linearizability.Answer.Saw;
-import io.cyxcloud.infra.linearizability.Answer.Unknown;
+import io.cyxcloud.infra.linearizability.CallResult.Done;
+import io.cyxcloud.infra.linearizability.CallResult.Rejected;
+import io.cyxcloud.infra.linearizability.CallResult.Observed;
+import io.cyxcloud.infra.linearizability.CallResult.Unknown;
 import io.cyxcloud.infra.linearizability.Call.Create;
 import io.cyxcloud.infra.linearizability.Call.Delete;
 import io.cyxcloud.infra.linearizability.Call.Put;
@@ -38,11 +38,11 @@ final class Histories {
     }
 
     static Operation read(long start, long end, int value) {
-        return new Operation(CLIENT, start, end, new Read(), new Saw(value));
+        return new Operation(CLIENT, start, end, new Read(), new Observed(value));
     }
 
-    static Operation refused(long start, long end, Call call) {
-        return new Operation(CLIENT, start, end, call, new Refused());
+    static Operation rejected(long start, long end, Call call) {
+        return new Operation(CLIENT, start, end, call, new Rejected());
     }
 
     static Operation unknown(long start, Call call) {
@@ -62,12 +62,12 @@ final class Histories {
             long end = at + random.nextInt(clients * 1_000);
             Call call = call(random, i, value, older);
             boolean lost = random.nextInt(20) == 0;
-            Answer answer =
+            CallResult response =
                     call instanceof Read
-                            ? new Saw(value)
-                            : Register.isAnswered(value, call, new Done())
+                            ? new Observed(value)
+                            : Register.isValidResult(value, call, new Done())
                                     ? new Done()
-                                    : new Refused();
+                                    : new Rejected();
             if (!lost || random.nextBoolean()) {
                 older = value;
                 value = Register.after(value, call);
@@ -75,7 +75,7 @@ final class Histories {
             history.add(
                     lost
                             ? unknown(start, call)
-                            : new Operation(i % clients, start, end, call, answer));
+                            : new Operation(i % clients, start, end, call, response));
         }
         return history;
     }
@@ -83,19 +83,19 @@ final class Histories {
     /**
  * Returns the history with one result changed. It may still be linearizable.
  */
-    static List<Operation> spoiled(Random random, List<Operation> history) {
-        List<Operation> spoiled = new ArrayList<>(history);
-        int index = random.nextInt(spoiled.size());
-        Operation one = spoiled.get(index);
-        Answer other =
-                switch (one.answer()) {
-                    case Saw _ -> new Saw(random.nextInt(history.size() + 1));
-                    case Done _ -> new Refused();
-                    case Refused _ -> new Done();
+    static List<Operation> mutated(Random random, List<Operation> history) {
+        List<Operation> mutated = new ArrayList<>(history);
+        int index = random.nextInt(mutated.size());
+        Operation one = mutated.get(index);
+        CallResult other =
+                switch (one.response()) {
+                    case Observed _ -> new Observed(random.nextInt(history.size() + 1));
+                    case Done _ -> new Rejected();
+                    case Rejected _ -> new Done();
                     case Unknown unknown -> unknown;
                 };
-        spoiled.set(index, one.with(one.call(), other));
-        return spoiled;
+        mutated.set(index, one.with(one.call(), other));
+        return mutated;
     }
 
     private static Call call(Random random, int fresh, int current, int older) {

@@ -6,33 +6,33 @@ package io.cyxcloud.infra.linearizability;
  * @param startNs time before the call was sent
  * @param endNs time after the response arrived; {@link #NEVER} if the outcome is unknown
  */
-public record Operation(int client, long startNs, long endNs, Call call, Answer answer) {
+public record Operation(int client, long startNs, long endNs, Call call, CallResult response) {
     public static final long NEVER = Long.MAX_VALUE;
 
     public Operation {
         if (endNs < startNs) {
             throw new IllegalArgumentException("ends at " + endNs + ", before " + startNs);
         }
-        if (answer instanceof Answer.Unknown != (endNs == NEVER)) {
-            throw new IllegalArgumentException(answer + " at " + endNs);
+        if (response instanceof CallResult.Unknown != (endNs == NEVER)) {
+            throw new IllegalArgumentException(response + " at " + endNs);
         }
-        if (answer instanceof Answer.Saw && !(call instanceof Call.Read)) {
-            throw new IllegalArgumentException(answer + " to " + call);
+        if (response instanceof CallResult.Observed && !(call instanceof Call.Read)) {
+            throw new IllegalArgumentException(response + " to " + call);
         }
     }
 
     boolean isUnknown() {
-        return answer instanceof Answer.Unknown;
+        return response instanceof CallResult.Unknown;
     }
 
     /**
  * Returns whether the operation leaves every value unchanged.
  */
-    boolean changesNothing() {
-        return call instanceof Call.Read || answer instanceof Answer.Refused;
+    boolean isReadOnly() {
+        return call instanceof Call.Read || response instanceof CallResult.Rejected;
     }
 
-    Operation with(Call otherCall, Answer otherAnswer) {
-        return new Operation(client, startNs, endNs, otherCall, otherAnswer);
+    Operation with(Call otherCall, CallResult otherResponse) {
+        return new Operation(client, startNs, endNs, otherCall, otherResponse);
     }
 }

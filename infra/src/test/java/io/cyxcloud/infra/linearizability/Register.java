@@ -43,12 +43,12 @@ public final class Register {
     /**
  * Returns whether a result is correct if the key has this value before the call.
  */
-    static boolean isAnswered(int value, Call call, Answer answer) {
-        return switch (answer) {
-            case Answer.Unknown _ -> true;
-            case Answer.Saw saw -> saw.value() == value;
-            case Answer.Done _ -> isAllowed(value, call);
-            case Answer.Refused _ -> !isAllowed(value, call);
+    static boolean isValidResult(int value, Call call, CallResult response) {
+        return switch (response) {
+            case CallResult.Unknown _ -> true;
+            case CallResult.Observed saw -> saw.value() == value;
+            case CallResult.Done _ -> isAllowed(value, call);
+            case CallResult.Rejected _ -> !isAllowed(value, call);
         };
     }
 

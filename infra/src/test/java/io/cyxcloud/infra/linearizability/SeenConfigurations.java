@@ -14,21 +14,21 @@ final class SeenConfigurations {
  */
     private static final int COUNT_MAX = 2_000_000;
 
-    private final Map<Configuration, List<Configuration>> seen = new HashMap<>();
+    private final Map<SearchConfiguration, List<SearchConfiguration>> seen = new HashMap<>();
     private int count;
 
     /**
  * Adds a configuration. Returns false if one that was already visited dominates it.
  */
-    boolean add(Configuration one) {
-        List<Configuration> alike = seen.computeIfAbsent(one, _ -> new ArrayList<>(1));
-        for (Configuration other : alike) {
-            if (other.isFrugalAs(one)) {
+    boolean add(SearchConfiguration one) {
+        List<SearchConfiguration> equivalent = seen.computeIfAbsent(one, _ -> new ArrayList<>(1));
+        for (SearchConfiguration other : equivalent) {
+            if (other.dominates(one)) {
                 return false;
             }
         }
-        alike.removeIf(one::isFrugalAs);
-        alike.add(one);
+        equivalent.removeIf(one::dominates);
+        equivalent.add(one);
         if (++count > COUNT_MAX) {
             throw new IllegalStateException("search is inconclusive after " + COUNT_MAX + " configurations");
         }

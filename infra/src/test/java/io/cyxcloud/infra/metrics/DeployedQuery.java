@@ -18,19 +18,19 @@ import java.util.stream.Stream;
  * A query used by a dashboard or alert in {@code deploy/}.
  * @param origin the panel or alert name
  * @param expression the PromQL expression
- * @param texts the legend or annotation templates that refer to its labels
+ * @param templates the legend or annotation templates that refer to its labels
  */
-public record DeployedQuery(String origin, String expression, String texts) {
-    public static final Path FOLDER = Path.of("deploy");
+public record DeployedQuery(String origin, String expression, String templates) {
+    public static final Path DIRECTORY = Path.of("deploy");
 
     /** Labels that Prometheus adds. */
-    private static final Set<String> ADDED = Set.of("instance", "job", "role");
+    private static final Set<String> PROMETHEUS_LABELS = Set.of("instance", "job", "role");
 
     private static final Pattern SELECTOR =
             Pattern.compile("\\b((?:cyxcloud|jvm|process)_\\w+)(?:\\{([^}]*)\\})?");
     private static final Pattern MATCHER = Pattern.compile("(\\w+)\\s*[!=]~?\\s*\"([^\"]*)\"");
     private static final Pattern GROUPING = Pattern.compile("\\bby\\s*\\(([^)]*)\\)");
-    private static final Pattern SHOWN =
+    private static final Pattern TEMPLATE_LABEL =
             Pattern.compile("\\{\\{\\s*(?:\\$labels\\.)?(\\w+)\\s*\\}\\}");
 
     /**
@@ -38,7 +38,7 @@ public record DeployedQuery(String origin, String expression, String texts) {
  */
     public static List<DeployedQuery> all() throws IOException {
         List<DeployedQuery> queries = new ArrayList<>();
-        try (Stream<Path> boards = Files.list(FOLDER.resolve("grafana"))) {
+        try (Stream<Path> boards = Files.list(DIRECTORY.resolve("grafana"))) {
             for (Path board : boards.toList()) {
                 for (JsonNode panel : new ObjectMapper().readTree(board.toFile()).get("panels")) {
                     for (JsonNode target : panel.path("targets")) {
@@ -53,7 +53,7 @@ public record DeployedQuery(String origin, String expression, String texts) {
         }
         JsonNode alerts =
                 new ObjectMapper(new YAMLFactory())
-                        .readTree(FOLDER.resolve("prometheus/alerts.yml").toFile());
+                        .readTree(DIRECTORY.resolve("prometheus/alerts.yml").toFile());
         for (JsonNode group : alerts.get("groups")) {
             for (JsonNode rule : group.get("rules")) {
                 queries.add(
@@ -69,19 +69,19 @@ public record DeployedQuery(String origin, String expression, String texts) {
     /**
  * Returns the metrics and labels that the query uses but the exposition lacks.
  */
-    public List<String> unknownNames(Exposition told) {
+    public List<String> unknownNames(Exposition exposition) {
         List<String> unknown = new ArrayList<>();
-        Set<String> known = new HashSet<>(ADDED);
+        Set<String> known = new HashSet<>(PROMETHEUS_LABELS);
         Matcher selector = SELECTOR.matcher(expression);
         while (selector.find()) {
             String metric = selector.group(1);
-            if (!told.has(metric)) {
+            if (!exposition.has(metric)) {
                 unknown.add(origin + ": there is no " + metric);
             }
-            known.addAll(told.labels(metric));
+            known.addAll(exposition.labels(metric));
             Matcher matcher = MATCHER.matcher(selector.group(2) == null ? "" : selector.group(2));
             while (matcher.find()) {
-                if (!told.labels(metric).contains(matcher.group(1))) {
+                if (!exposition.labels(metric).contains(matcher.group(1))) {
                     unknown.add(origin + ": " + metric + " has no " + matcher.group(1));
                 }
             }
@@ -94,7 +94,7 @@ public record DeployedQuery(String origin, String expression, String texts) {
                 }
             }
         }
-        Matcher shown = SHOWN.matcher(texts);
+        Matcher shown = TEMPLATE_LABEL.matcher(templates);
         while (shown.find()) {
             if (!known.contains(shown.group(1))) {
                 unknown.add(origin + ": the text shows " + shown.group(1));
@@ -106,14 +106,14 @@ public record DeployedQuery(String origin, String expression, String texts) {
     /**
  * Returns the label values that the query selects but no series has.
  */
-    List<String> unknownValues(Exposition told) {
+    List<String> unknownValues(Exposition exposition) {
         List<String> unknown = new ArrayList<>();
         Matcher selector = SELECTOR.matcher(expression);
         while (selector.find()) {
             Matcher matcher = MATCHER.matcher(selector.group(2) == null ? "" : selector.group(2));
             while (matcher.find()) {
                 for (String value : matcher.group(2).split("\\|", -1)) {
-                    if (!told.values(selector.group(1), matcher.group(1)).contains(value)) {
+                    if (!exposition.values(selector.group(1), matcher.group(1)).contains(value)) {
                         unknown.add(origin + ": no " + matcher.group(1) + " is " + value);
                     }
                 }

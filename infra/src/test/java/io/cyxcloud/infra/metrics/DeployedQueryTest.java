@@ -8,8 +8,8 @@ import io.cyxcloud.events.query.MetadataQuery.FindOwners;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.infra.status.core.ClusterStatus;
-import io.cyxcloud.infra.status.core.Rates;
-import io.cyxcloud.infra.status.core.Redundancy;
+import io.cyxcloud.infra.status.core.LogRates;
+import io.cyxcloud.infra.status.core.RedundancySummary;
 import io.cyxcloud.placement.query.QueryListener;
 import io.cyxcloud.s3.core.Operation;
 import io.cyxcloud.s3.core.S3Error;
@@ -29,37 +29,37 @@ import org.junit.jupiter.api.Test;
  */
 class DeployedQueryTest {
     @Test
-    void everyValueThatIsAskedForIsOneThatMetersHave() throws IOException {
-        Exposition told = everythingThatCanHappen();
+    void queriesSelectOnlyExistingLabelValues() throws IOException {
+        Exposition exposition = allPossibleSeries();
         assertThat(DeployedQuery.all())
                 .hasSizeGreaterThan(50)
-                .flatExtracting(query -> query.unknownValues(told))
+                .flatExtracting(query -> query.unknownValues(exposition))
                 .isEmpty();
     }
 
     @Test
-    void whatDoesNotExistIsFound() {
-        Exposition told = Exposition.parse("cyxcloud_x_total{kind=\"a\"} 1.0\n");
+    void reportsUnknownMetricsAndLabels() {
+        Exposition exposition = Exposition.parse("cyxcloud_x_total{kind=\"a\"} 1.0\n");
         DeployedQuery query =
                 new DeployedQuery(
                         "panel",
                         "sum by (sort) (rate(cyxcloud_x_total{kind=\"b\",sort=\"c\"}[5m])) / cyxcloud_y",
                         "{{size}}");
-        assertThat(query.unknownNames(told))
+        assertThat(query.unknownNames(exposition))
                 .containsExactly(
                         "panel: cyxcloud_x_total has no sort",
                         "panel: there is no cyxcloud_y",
                         "panel: nothing has the label sort",
                         "panel: the text shows size");
-        assertThat(query.unknownValues(told))
+        assertThat(query.unknownValues(exposition))
                 .containsExactly("panel: no kind is b", "panel: no sort is c");
     }
 
     @Test
-    void prometheusTakesTheRules() throws Exception {
+    void promtoolAcceptsRules() throws Exception {
         Path tool =
                 Stream.of(System.getenv("PATH").split(":", -1))
-                        .map(folder -> Path.of(folder, "promtool"))
+                        .map(directory -> Path.of(directory, "promtool"))
                         .filter(Files::isExecutable)
                         .findFirst()
                         .orElse(null);
@@ -69,38 +69,38 @@ class DeployedQueryTest {
                                 String.valueOf(tool),
                                 "check",
                                 "config",
-                                DeployedQuery.FOLDER
+                                DeployedQuery.DIRECTORY
                                         .resolve("prometheus/prometheus.yml")
                                         .toString())
                         .redirectErrorStream(true)
                         .start();
-        String said = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(check.waitFor(30, TimeUnit.SECONDS)).isTrue();
-        assertThat(check.exitValue()).as(said).isZero();
+        assertThat(check.exitValue()).as(output).isZero();
     }
 
-    private static Exposition everythingThatCanHappen() {
-        try (ProcessMonitor monitor = ProcessMonitor.silent()) {
+    private static Exposition allPossibleSeries() {
+        try (ProcessMonitor monitor = ProcessMonitor.withoutServer()) {
             monitor.meters().watchProcess();
             MeterGroup group = monitor.meters().group();
             GatewayMeters gateway = new GatewayMeters(group);
             for (Operation operation : Operation.values()) {
-                gateway.ended(request(operation.text(), 200, "", false));
+                gateway.onCompleted(request(operation.text(), 200, "", false));
             }
             for (S3Error error : S3Error.values()) {
-                gateway.ended(request("", error.status(), error.code(), false));
+                gateway.onCompleted(request("", error.status(), error.code(), false));
             }
-            gateway.ended(request("", 200, "", true));
+            gateway.onCompleted(request("", 200, "", true));
             NodeMeters node = new NodeMeters(group, new NodeId("n1"));
             for (ShardOperation operation : ShardOperation.values()) {
-                node.ended(operation, null, 0, 1);
+                node.onCompleted(operation, null, 0, 1);
             }
             PlacementMeters placement = new PlacementMeters(group);
             for (QueryListener.Outcome outcome : QueryListener.Outcome.values()) {
-                placement.answered(FindOwners.class, outcome, 1);
+                placement.onQueryCompleted(FindOwners.class, outcome, 1);
             }
             var _ = new RepairMeters(group);
-            new ClusterMeters(group).seen(chunksOfEveryKind());
+            new ClusterMeters(group).update(chunksOfEveryKind());
             return Exposition.parse(monitor.meters().scrape());
         }
     }
@@ -117,7 +117,7 @@ class DeployedQueryTest {
                 0,
                 ClusterMap.EMPTY,
                 List.of(),
-                Redundancy.of(
+                RedundancySummary.of(
                         List.of(
                                 new ChunkCount("STANDARD", 14, 14, 4, false, 1, 1),
                                 new ChunkCount("STANDARD", 14, 13, 3, true, 1, 1),
@@ -129,7 +129,7 @@ class DeployedQueryTest {
                 List.of(),
                 0,
                 0,
-                new Rates(0, 0),
+                new LogRates(0, 0),
                 List.of());
     }
 }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ProcessMonitorTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
     private final HttpClient client = HttpClient.newHttpClient();
 
     @SuppressWarnings("NullAway.Init")
@@ -37,44 +37,44 @@ class ProcessMonitorTest {
 
     @BeforeEach
     void start() throws IOException {
-        Path target = folder.resolve("metrics/node.json");
+        Path target = directory.resolve("metrics/node.json");
         monitor = ProcessMonitor.serve(new CyxConfig.Metrics("127.0.0.1", 0, target), "node", 0);
-        JsonNode told = new ObjectMapper().readTree(target.toFile()).get(0);
-        assertThat(told.get("labels").get("role").asText()).isEqualTo("node");
-        address = told.get("targets").get(0).asText();
+        JsonNode targetGroup = new ObjectMapper().readTree(target.toFile()).get(0);
+        assertThat(targetGroup.get("labels").get("role").asText()).isEqualTo("node");
+        address = targetGroup.get("targets").get(0).asText();
     }
 
     @AfterEach
     void stop() {
         monitor.close();
-        assertThat(folder.resolve("metrics")).isEmptyDirectory();
+        assertThat(directory.resolve("metrics")).isEmptyDirectory();
         client.close();
     }
 
     @Test
-    void readinessIsWhatTheRolesSay() throws Exception {
-        AtomicReference<Optional<String>> complaint = new AtomicReference<>(Optional.empty());
-        assertThat(ask("readyz").body()).isEqualTo("process: has not started\n");
-        monitor.vitals().expect("n1");
-        assertThat(ask("readyz").body()).isEqualTo("n1: has not started\n");
-        AutoCloseable watched = monitor.vitals().watch("n1", complaint::get);
-        assertThat(ask("readyz").statusCode()).isEqualTo(200);
-        complaint.set(Optional.of("disk lost"));
-        assertThat(ask("readyz").statusCode()).isEqualTo(503);
-        assertThat(ask("readyz").body()).isEqualTo("n1: disk lost\n");
+    void readinessFollowsRoleChecks() throws Exception {
+        AtomicReference<Optional<String>> problem = new AtomicReference<>(Optional.empty());
+        assertThat(get("readyz").body()).isEqualTo("process: has not started\n");
+        monitor.healthChecks().expect("n1");
+        assertThat(get("readyz").body()).isEqualTo("n1: has not started\n");
+        AutoCloseable watched = monitor.healthChecks().register("n1", problem::get);
+        assertThat(get("readyz").statusCode()).isEqualTo(200);
+        problem.set(Optional.of("disk lost"));
+        assertThat(get("readyz").statusCode()).isEqualTo(503);
+        assertThat(get("readyz").body()).isEqualTo("n1: disk lost\n");
         watched.close();
-        assertThat(ask("readyz").body()).isEqualTo("n1: has stopped\n");
-        assertThat(ask("healthz").statusCode()).isEqualTo(200);
-        monitor.vitals().fail("another n1 runs");
-        assertThat(ask("healthz").statusCode()).isEqualTo(503);
+        assertThat(get("readyz").body()).isEqualTo("n1: has stopped\n");
+        assertThat(get("healthz").statusCode()).isEqualTo(200);
+        monitor.healthChecks().fail("another n1 runs");
+        assertThat(get("healthz").statusCode()).isEqualTo(503);
     }
 
     @Test
-    void aRoleThatHangsIsNotReadyAndHoldsNobodyUp() throws Exception {
+    void hungRoleIsNotReadyAndDoesNotBlockLiveness() throws Exception {
         CountDownLatch hanging = new CountDownLatch(1);
         var _ =
-                monitor.vitals()
-                        .watch(
+                monitor.healthChecks()
+                        .register(
                                 "gateway",
                                 () -> {
                                     try {
@@ -84,26 +84,26 @@ class ProcessMonitorTest {
                                     }
                                     return Optional.empty();
                                 });
-        assertThat(ask("readyz").body()).contains("gateway: did not respond");
-        assertThat(ask("healthz").statusCode()).isEqualTo(200);
+        assertThat(get("readyz").body()).contains("gateway: did not respond");
+        assertThat(get("healthz").statusCode()).isEqualTo(200);
         hanging.countDown();
-        assertThat(ask("readyz").statusCode()).isEqualTo(200);
+        assertThat(get("readyz").statusCode()).isEqualTo(200);
     }
 
     @Test
-    void metersOfARoleGoWithIt() throws Exception {
+    void closingGroupRemovesItsMeters() throws Exception {
         MeterGroup group = monitor.meters().group();
         group.counter("cyxcloud.test.things", "Things", Tags.of("kind", "x")).increment(3);
-        assertThat(ask("metrics").body())
+        assertThat(get("metrics").body())
                 .contains("cyxcloud_test_things_total{kind=\"x\"} 3.0")
                 .contains("# HELP jvm_memory_used_bytes")
                 .contains("cyxcloud_kafka_producer_records_rate");
         group.close();
-        assertThat(ask("metrics").body()).doesNotContain("cyxcloud_test_things");
+        assertThat(get("metrics").body()).doesNotContain("cyxcloud_test_things");
     }
 
     @Test
-    void aConfiguredPortMustBeFreeAndTheUsualOneNeedNot() throws Exception {
+    void onlyConfiguredPortMustBeFree() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             int port = taken.getLocalPort();
             assertThatThrownBy(() ->
@@ -119,12 +119,12 @@ class ProcessMonitorTest {
     }
 
     @Test
-    void nothingElseIsAnswered() throws Exception {
-        assertThat(ask("").statusCode()).isEqualTo(404);
-        assertThat(ask("metrics/x").statusCode()).isEqualTo(404);
+    void unknownPathsReturn404() throws Exception {
+        assertThat(get("").statusCode()).isEqualTo(404);
+        assertThat(get("metrics/x").statusCode()).isEqualTo(404);
     }
 
-    private HttpResponse<String> ask(String path) throws Exception {
+    private HttpResponse<String> get(String path) throws Exception {
         return client.send(
                 HttpRequest.newBuilder(URI.create("http://" + address + "/" + path)).build(),
                 BodyHandlers.ofString());

@@ -18,8 +18,8 @@ class LogSetupTest {
     private static final String JSON = "/io/cyxcloud/infra/logback-file-json.xml";
 
     @Test
-    void aLineOfJsonNamesTheRequestThatItIsAbout(@TempDir Path folder) throws Exception {
-        Path file = folder.resolve("log");
+    void jsonLogLineIncludesRequestId(@TempDir Path directory) throws Exception {
+        Path file = directory.resolve("log");
         LoggerContext logs = new LoggerContext();
         logs.setMDCAdapter(((LoggerContext) LoggerFactory.getILoggerFactory()).getMDCAdapter());
         logs.putProperty("cyxcloud.log", file.toString());

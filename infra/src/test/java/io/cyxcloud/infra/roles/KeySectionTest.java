@@ -17,15 +17,15 @@ class KeySectionTest {
  * Secrets encrypted under a key that no gateway has would be lost.
  */
     @Test
-    void aKeyFileThatGatewaysShouldHaveIsNotMadeByTheWay(@TempDir Path folder) throws IOException {
-        Path file = folder.resolve("keys").resolve("master.key");
+    void openExistingDoesNotCreateKeyFile(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("keys").resolve("master.key");
         CyxConfig.Ingest config =
                 new ConfigLoader().flags(List.of("ingest.keyFile=" + file)).load().ingest();
-        assertThatThrownBy(() -> KeySection.existing(config))
+        assertThatThrownBy(() -> KeySection.openExisting(config))
                 .isInstanceOf(OperatorException.class)
                 .hasMessageContaining("does not exist: expected the gateways' key file");
         assertThat(file).doesNotExist();
         assertThat(KeySection.open(config)).isNotNull();
-        assertThat(KeySection.existing(config)).isNotNull();
+        assertThat(KeySection.openExisting(config)).isNotNull();
     }
 }

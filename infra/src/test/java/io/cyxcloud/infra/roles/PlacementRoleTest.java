@@ -15,14 +15,14 @@ class PlacementRoleTest {
     }
 
     @Test
-    void theCacheGrowsWithTheMachineUnlessItIsConfigured() {
+    void cacheScalesWithMemoryUnlessConfigured() {
         assertThat(cacheBytes("0", 1L << 30)).isEqualTo(48L << 20);
         assertThat(cacheBytes("0", 32L << 30)).isEqualTo(1L << 30);
         assertThat(cacheBytes("100MiB", 32L << 30)).isEqualTo(100L << 20);
     }
 
     @Test
-    void aCacheThatIsTooSmallIsRefused() {
+    void rejectsTooSmallCache() {
         assertThatThrownBy(() -> cacheBytes("1MiB", 32L << 30))
                 .hasMessage("placement.cache: expected 0, or 48MiB or more");
     }

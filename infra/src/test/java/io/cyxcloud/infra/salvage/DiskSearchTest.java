@@ -12,14 +12,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DiskSearchTest {
     @Test
-    void disksAreFoundAtAnyDepthAndOnce(@TempDir Path root) throws IOException {
+    void findsEachDiskOnceAtAnyDepth(@TempDir Path root) throws IOException {
         Path near = root.resolve("n1");
         Path deep = root.resolve("mnt/backup/host/nodes/n2/disk");
         Files.createDirectories(near.resolve("segments"));
         Files.createDirectories(deep.resolve("segments"));
         Files.createSymbolicLink(root.resolve("link"), near);
         List<Path> found = new ArrayList<>();
-        for (Path disk : NodeDisks.below(root, _ -> {})) {
+        for (Path disk : OfflineDisks.findDisks(root, _ -> {})) {
             found.add(disk.toRealPath());
         }
         assertThat(found).containsExactlyInAnyOrder(near.toRealPath(), deep.toRealPath());

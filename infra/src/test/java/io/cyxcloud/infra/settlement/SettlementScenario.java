@@ -7,7 +7,7 @@ import io.cyxcloud.events.settlement.SettlementEvent.PayoutPlanned;
 import io.cyxcloud.infra.CyxCloud;
 import io.cyxcloud.infra.settlement.core.Tariff;
 import io.cyxcloud.infra.settlement.solana.SolanaLedger;
-import io.cyxcloud.infra.usage.core.Statement;
+import io.cyxcloud.infra.usage.core.UsageStatement;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.math.BigDecimal;
@@ -30,14 +30,14 @@ public final class SettlementScenario {
     private static final BigDecimal GIB_HOUR = BigDecimal.valueOf(1L << 30);
 
     private final KafkaAccess kafka;
-    private final Statement statement;
+    private final UsageStatement statement;
     private final Path wallets;
     private final String wallet = signer().publicKey().toBase58();
 
-    public SettlementScenario(KafkaAccess kafka, Statement statement, Path folder) {
+    public SettlementScenario(KafkaAccess kafka, UsageStatement statement, Path directory) {
         this.kafka = kafka;
         this.statement = statement;
-        this.wallets = folder.resolve("wallets");
+        this.wallets = directory.resolve("wallets");
     }
 
     /**
@@ -72,10 +72,10 @@ public final class SettlementScenario {
     }
 
     private String settle() {
-        StringWriter said = new StringWriter();
+        StringWriter output = new StringWriter();
         CommandLine line = CyxCloud.commandLine();
-        line.setOut(new PrintWriter(said, true));
-        line.setErr(new PrintWriter(said, true));
+        line.setOut(new PrintWriter(output, true));
+        line.setErr(new PrintWriter(output, true));
         int status =
                 line.execute(
                         "settle",
@@ -86,7 +86,7 @@ public final class SettlementScenario {
                         GIB_HOUR.toPlainString(),
                         "--bootstrap",
                         kafka.bootstrapServers());
-        assertThat(status).as("%s", said).isZero();
-        return said.toString();
+        assertThat(status).as("%s", output).isZero();
+        return output.toString();
     }
 }

@@ -38,50 +38,50 @@ class SettlementTest {
     /**
  * Runs an action once, after a given number of steps.
  */
-    private static final class Moments {
-        private int left;
+    private static final class StepTrigger {
+        private int remaining;
         private final Runnable event;
 
-        Moments(int left, Runnable event) {
-            this.left = left;
+        StepTrigger(int remaining, Runnable event) {
+            this.remaining = remaining;
             this.event = event;
         }
 
-        void pass() {
-            left--;
-            if (left == -1) {
+        void step() {
+            remaining--;
+            if (remaining == -1) {
                 event.run();
             }
         }
 
-        boolean isOver() {
-            return left < 0;
+        boolean hasFired() {
+            return remaining < 0;
         }
     }
 
     /**
  * One process's read position in the shared events.
  */
-    static final class View implements Journal {
+    static final class JournalView implements SettlementJournal {
         private final List<SettlementEvent> events;
-        private final Runnable moment;
+        private final Runnable onStep;
         private int readCount;
 
-        View(List<SettlementEvent> events, Runnable moment) {
+        JournalView(List<SettlementEvent> events, Runnable onStep) {
             this.events = events;
-            this.moment = moment;
+            this.onStep = onStep;
         }
 
         @Override
         public void append(SettlementEvent event) {
-            moment.run();
+            onStep.run();
             events.add(event);
-            moment.run();
+            onStep.run();
         }
 
         @Override
         public void read(Consumer<SettlementEvent> sink) {
-            moment.run();
+            onStep.run();
             while (readCount < events.size()) {
                 sink.accept(events.get(readCount));
                 readCount++;
@@ -96,15 +96,15 @@ class SettlementTest {
             List.of(transfers(SolanaLedger.TRANSFERS_MAX), transfers(1));
 
     @Test
-    void aProcessThatDiesBetweenAnyTwoStepsIsFollowedByOneThatGoesOn() {
-        everyMoment(_ -> {
+    void resumesAfterCrashAtAnyStep() {
+        injectAtEveryStep(_ -> {
             throw new Killed();
         });
     }
 
     @Test
-    void aProcessThatHangsBetweenAnyTwoStepsGoesOnBesideAnother() {
-        everyMoment(world -> world.pay(() -> {}));
+    void paysOnceWhenAnotherProcessRunsAtAnyStep() {
+        injectAtEveryStep(world -> world.pay(() -> {}));
     }
 
     private interface Event {
@@ -116,30 +116,30 @@ class SettlementTest {
  */
     private final class World {
         private final List<SettlementEvent> events = new ArrayList<>();
-        private Runnable moment = () -> {};
-        private final TestChain chain = new TestChain(random, () -> moment.run());
+        private Runnable onStep = () -> {};
+        private final TestChain chain = new TestChain(random, () -> onStep.run());
 
         void pay(Runnable each) {
-            Runnable before = moment;
-            moment = each;
+            Runnable before = onStep;
+            onStep = each;
             try {
                 Settlement settlement =
                         new Settlement(
-                                new View(events, () -> moment.run()),
+                                new JournalView(events, () -> onStep.run()),
                                 new SolanaLedger(chain, payer, Duration.ZERO),
                                 InstantSource.system());
                 for (Day day : List.of(DAY, DAY.plus(1))) { // Both days have equal amounts.
-                    payAgainWhileTheChainIsBad(settlement, new PayoutPlanned(day, batches, 0));
+                    payWithRetries(settlement, new PayoutPlanned(day, batches, 0));
                 }
             } catch (InterruptedException e) {
                 throw new AssertionError(e);
             } finally {
-                moment = before;
+                onStep = before;
             }
         }
     }
 
-    private static void payAgainWhileTheChainIsBad(Settlement settlement, PayoutPlanned plan)
+    private static void payWithRetries(Settlement settlement, PayoutPlanned plan)
             throws InterruptedException {
         for (int run = 0; run < RUNS_MAX; run++) {
             try {
@@ -152,14 +152,14 @@ class SettlementTest {
         throw new AssertionError("the payout is incomplete after " + RUNS_MAX + " runs");
     }
 
-    private void everyMoment(Event event) {
+    private void injectAtEveryStep(Event event) {
         for (int number = 0; number < CHAINS; number++) {
             boolean reached = true;
             for (int at = 0; reached; at++) {
                 World world = new World();
-                Moments moments = new Moments(at, () -> event.happen(world));
+                StepTrigger trigger = new StepTrigger(at, () -> event.happen(world));
                 try {
-                    world.pay(moments::pass);
+                    world.pay(trigger::step);
                 } catch (Killed _) {
                     world.chain.advance(random.nextInt(20));
                     world.pay(() -> {});
@@ -168,7 +168,7 @@ class SettlementTest {
                 assertThat(world.chain.balances)
                         .as("-Dseed=%d, chain %d, step %d", seed, number, at)
                         .isEqualTo(owed());
-                reached = moments.isOver();
+                reached = trigger.hasFired();
             }
         }
     }

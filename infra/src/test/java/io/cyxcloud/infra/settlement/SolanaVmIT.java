@@ -8,7 +8,7 @@ import io.cyxcloud.events.settlement.SettlementEvent.PayoutPlanned;
 import io.cyxcloud.events.settlement.Transfer;
 import io.cyxcloud.events.usage.Day;
 import io.cyxcloud.infra.OperatorException;
-import io.cyxcloud.infra.settlement.SettlementTest.View;
+import io.cyxcloud.infra.settlement.SettlementTest.JournalView;
 import io.cyxcloud.infra.settlement.solana.HttpRpc;
 import io.cyxcloud.infra.settlement.solana.SolanaLedger;
 import java.io.BufferedReader;
@@ -69,8 +69,8 @@ class SolanaVmIT {
                         .directory(home.toFile())
                         .redirectError(ProcessBuilder.Redirect.INHERIT)
                         .start();
-        BufferedReader said = machine.inputReader(StandardCharsets.UTF_8);
-        rpc = new HttpRpc(URI.create("http://127.0.0.1:" + said.readLine()));
+        BufferedReader output = machine.inputReader(StandardCharsets.UTF_8);
+        rpc = new HttpRpc(URI.create("http://127.0.0.1:" + output.readLine()));
     }
 
     @AfterAll
@@ -80,10 +80,10 @@ class SolanaVmIT {
     }
 
     @Test
-    void everybodyIsPaidOnce() throws Exception {
+    void paysEachWalletOnce() throws Exception {
         List<List<Transfer>> batches = List.of(transfers(SolanaLedger.TRANSFERS_MAX), transfers(2));
         long owed = AMOUNT * (SolanaLedger.TRANSFERS_MAX + 2);
-        rpc.ask("requestAirdrop", List.of(payer.publicKey().toBase58(), 10 * owed));
+        rpc.call("requestAirdrop", List.of(payer.publicKey().toBase58(), 10 * owed));
         for (int run = 0; run < 2; run++) {
             for (String day : List.of("2026-12-20", "2026-12-21")) {
                 assertThat(pay(new PayoutPlanned(new Day(day), batches, 0))).hasSize(2);
@@ -97,7 +97,7 @@ class SolanaVmIT {
     }
 
     @Test
-    void whoHasNothingPaysNobodyAndIsTold() throws Exception {
+    void unfundedPayerFailsWithReason() throws Exception {
         List<Transfer> transfers = transfers(1);
         PayoutPlanned plan = new PayoutPlanned(new Day("2026-12-20"), List.of(transfers), 0);
         assertThatThrownBy(() -> pay(plan))
@@ -107,13 +107,13 @@ class SolanaVmIT {
     }
 
     private Map<Integer, String> pay(PayoutPlanned plan) throws InterruptedException {
-        Journal journal = new View(events, () -> {});
+        SettlementJournal journal = new JournalView(events, () -> {});
         SolanaLedger ledger = new SolanaLedger(rpc, payer, Duration.ZERO);
         return new Settlement(journal, ledger, InstantSource.system()).pay(plan).settled();
     }
 
     private static long balance(String wallet) throws IOException, InterruptedException {
-        return rpc.ask("getBalance", List.of(wallet)).path("value").asLong();
+        return rpc.call("getBalance", List.of(wallet)).path("value").asLong();
     }
 
     private static List<Transfer> transfers(int count) {

@@ -32,15 +32,15 @@ final class TestChain implements SolanaRpc {
     private static final byte[] KEY_PREFIX = HexFormat.of().parseHex("302a300506032b6570032100");
     private static final String MEMO = "MemoSq4gqABAXKb96qnH8TysNcWxMyWCqXgDLGmfcHr";
 
-    record Read(String signature, long blockHeight, Map<String, Long> transfers, String memo) {}
+    record ParsedTransaction(String signature, long blockHeight, Map<String, Long> transfers, String memo) {}
 
-    private record Pending(Read transaction, long height) {}
+    private record Pending(ParsedTransaction transaction, long height) {}
 
     private final Random random;
     private final Runnable interruption;
     private final List<Pending> pending = new ArrayList<>();
-    private final Map<String, Read> known = new HashMap<>();
-    private final Map<String, Long> taken = new HashMap<>();
+    private final Map<String, ParsedTransaction> known = new HashMap<>();
+    private final Map<String, Long> includedAt = new HashMap<>();
     private long height = 100;
 
     final Map<String, Long> balances = new HashMap<>();
@@ -56,12 +56,12 @@ final class TestChain implements SolanaRpc {
     }
 
     @Override
-    public JsonNode ask(String method, List<?> parameters) throws IOException {
+    public JsonNode call(String method, List<?> parameters) throws IOException {
         interruption.run();
         advance(1);
-        JsonNode answer = answer(method, parameters);
+        JsonNode response = respond(method, parameters);
         interruption.run();
-        return answer;
+        return response;
     }
 
     void advance(int blocks) {
@@ -72,15 +72,15 @@ final class TestChain implements SolanaRpc {
     }
 
     private void take(Pending one) {
-        Read transaction = one.transaction;
+        ParsedTransaction transaction = one.transaction;
         boolean recent = height <= transaction.blockHeight + VALID_BLOCKS;
-        if (recent && taken.putIfAbsent(transaction.signature, height) == null) {
+        if (recent && includedAt.putIfAbsent(transaction.signature, height) == null) {
             transaction.transfers.forEach((to, amount) -> balances.merge(to, amount, Long::sum));
             memos.add(transaction.memo);
         }
     }
 
-    private JsonNode answer(String method, List<?> parameters) throws IOException {
+    private JsonNode respond(String method, List<?> parameters) throws IOException {
         ObjectNode out = new ObjectMapper().createObjectNode();
         out.putObject("context").put("slot", height);
         long finalHeight = height - FINAL_BLOCKS;
@@ -95,7 +95,7 @@ final class TestChain implements SolanaRpc {
                 return out.numberNode(0);
             }
             case "getSignatureStatuses" -> {
-                Long at = taken.get(((List<?>) parameters.getFirst()).getFirst().toString());
+                Long at = includedAt.get(((List<?>) parameters.getFirst()).getFirst().toString());
                 var statuses = out.putArray("value");
                 if (at == null) {
                     statuses.addNull();
@@ -109,7 +109,7 @@ final class TestChain implements SolanaRpc {
             }
             case "sendTransaction" -> {
                 String content = (String) parameters.getFirst();
-                Read read = known.get(content);
+                ParsedTransaction read = known.get(content);
                 if (read == null) {
                     read = read(Base64.getDecoder().decode(content));
                     known.put(content, read);
@@ -134,7 +134,7 @@ final class TestChain implements SolanaRpc {
     /**
  * Parses a transaction whose first account signs and pays.
  */
-    static Read read(byte[] bytes) throws IOException {
+    static ParsedTransaction read(byte[] bytes) throws IOException {
         ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
         require(in.get() == 1, "one signature");
         byte[] signature = take(in, SIGNATURE_BYTES);
@@ -142,14 +142,14 @@ final class TestChain implements SolanaRpc {
         require(in.get() == 1 && in.get() == 0, "one writable signer");
         int readOnly = in.get();
         List<byte[]> accounts = new ArrayList<>();
-        for (int left = in.get(); left > 0; left--) {
+        for (int remaining = in.get(); remaining > 0; remaining--) {
             accounts.add(take(in, KEY_BYTES));
         }
         long blockHeight =
                 ByteBuffer.wrap(take(in, KEY_BYTES)).getLong(); // Big-endian, as written by hash().
         Map<String, Long> transfers = new HashMap<>();
         String memo = "";
-        for (int left = in.get(); left > 0; left--) {
+        for (int remaining = in.get(); remaining > 0; remaining--) {
             String program = Base58.encode(accounts.get(in.get()));
             byte[] used = take(in, in.get());
             byte[] data = take(in, in.get());
@@ -165,7 +165,7 @@ final class TestChain implements SolanaRpc {
         }
         require(!in.hasRemaining(), "no trailing bytes");
         verify(accounts.getFirst(), signature, bytes, messageAt);
-        return new Read(Base58.encode(signature), blockHeight, transfers, memo);
+        return new ParsedTransaction(Base58.encode(signature), blockHeight, transfers, memo);
     }
 
     private static void verify(byte[] key, byte[] signature, byte[] bytes, int messageAt)
@@ -190,9 +190,9 @@ final class TestChain implements SolanaRpc {
         return bytes;
     }
 
-    private static void require(boolean holds, String what) throws IOException {
-        if (!holds) {
-            throw new IOException("expected " + what);
+    private static void require(boolean condition, String expectation) throws IOException {
+        if (!condition) {
+            throw new IOException("expected " + expectation);
         }
     }
 }

@@ -14,49 +14,49 @@ class SimulationTest {
     private static final long FIRST_SEED = Long.getLong("seed", 1);
 
     @Test
-    void everyCheckHoldsWhereALotGoesWrong() {
+    void invariantsHoldUnderHighFaultRate() {
         for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
-            SimulationOutcome outcome = run(Plans.stormy(seed), true, false);
+            SimulationOutcome outcome = run(SimulationPlans.highFaultRate(seed), true, false);
             assertThat(outcome.measured().rebuiltShards).isPositive();
             assertThat(outcome.measured().detection.count()).isPositive();
         }
     }
 
     @Test
-    void everyCheckHoldsForOtherClasses() {
+    void invariantsHoldForOtherStorageClasses() {
         for (SimulationPlan plan :
                 List.of(
-                        Plans.stormy(FIRST_SEED, StorageClass.GEO, 18, 3),
-                        Plans.stormy(FIRST_SEED, StorageClass.COMPACT, 18, 5),
-                        Plans.stormy(FIRST_SEED, StorageClass.LOCAL, 28, 6))) {
+                        SimulationPlans.highFaultRate(FIRST_SEED, StorageClass.GEO, 18, 3),
+                        SimulationPlans.highFaultRate(FIRST_SEED, StorageClass.COMPACT, 18, 5),
+                        SimulationPlans.highFaultRate(FIRST_SEED, StorageClass.LOCAL, 28, 6))) {
             assertThat(run(plan, true, false).events()).isPositive();
         }
     }
 
     @Test
-    void theSamePlanHasTheSameHistory() {
-        SimulationPlan plan = Plans.stormy(FIRST_SEED);
+    void isDeterministic() {
+        SimulationPlan plan = SimulationPlans.highFaultRate(FIRST_SEED);
         assertThat(run(plan, true, false).digest()).isEqualTo(run(plan, true, false).digest());
         assertThat(run(plan, true, false).digest())
-                .isNotEqualTo(run(Plans.stormy(FIRST_SEED + 1), true, false).digest());
+                .isNotEqualTo(run(SimulationPlans.highFaultRate(FIRST_SEED + 1), true, false).digest());
     }
 
     @Test
-    void compressedRowsAndFullOnesHaveTheSameHistory() {
-        SimulationPlan plan = Plans.stormy(FIRST_SEED);
+    void rowCompressionDoesNotChangeHistory() {
+        SimulationPlan plan = SimulationPlans.highFaultRate(FIRST_SEED);
         assertThat(run(plan, true, false).digest()).isEqualTo(run(plan, false, false).digest());
     }
 
     @Test
-    void heartbeatsThatAreLeftOutChangeNothing() {
-        SimulationPlan plan = Plans.stormy(FIRST_SEED);
+    void skippingHeartbeatsDoesNotChangeHistory() {
+        SimulationPlan plan = SimulationPlans.highFaultRate(FIRST_SEED);
         assertThat(run(plan, true, false).digest()).isEqualTo(run(plan, true, true).digest());
     }
 
-    private static SimulationOutcome run(SimulationPlan plan, boolean compact, boolean everyBeat) {
+    private static SimulationOutcome run(SimulationPlan plan, boolean compact, boolean everyHeartbeat) {
         try {
-            return new Simulation(plan, Rules::new, compact, everyBeat).run(_ -> {});
-        } catch (Violation e) {
+            return new Simulation(plan, ProductionRules::new, compact, everyHeartbeat).run(_ -> {});
+        } catch (SimInvariantViolation e) {
             throw new AssertionError("-Dseed=" + plan.seed() + ": " + e.getMessage(), e);
         }
     }

@@ -41,7 +41,7 @@ class EventJsonTest {
     }
 
     @Test
-    void listsNestAndLongContentsAreGivenByTheirSize() {
+    void nestsListsAndAbbreviatesLongBytes() {
         ClusterMap map =
                 new ClusterMap(
                         2,

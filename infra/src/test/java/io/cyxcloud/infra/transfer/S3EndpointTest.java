@@ -41,18 +41,18 @@ class S3EndpointTest {
                         StaticCredentialsProvider.create(AwsBasicCredentials.create("key", "s")),
                         Duration.ofSeconds(2),
                         () -> {});
-        Thread answering = Thread.ofVirtual().start(this::answerOnce);
+        Thread responder = Thread.ofVirtual().start(this::respondOnce);
         endpoint.buckets(bucket -> fail("unexpected " + bucket));
-        answering.join();
+        responder.join();
     }
 
-    private void answerOnce() {
+    private void respondOnce() {
         try (Socket client = server.accept()) {
             var _ = client.getInputStream().read(new byte[10_000]);
-            String answer =
+            String response =
                     "HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%s"
                             .formatted(NO_BUCKETS.length(), NO_BUCKETS);
-            client.getOutputStream().write(answer.getBytes(StandardCharsets.US_ASCII));
+            client.getOutputStream().write(response.getBytes(StandardCharsets.US_ASCII));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -65,7 +65,7 @@ class S3EndpointTest {
     }
 
     @Test
-    void nobodyListensAnyMore() throws IOException {
+    void failsWhenPortIsClosed() throws IOException {
         server.close();
         assertThatThrownBy(() -> endpoint.createBucket("bucket"))
                 .isInstanceOf(OperatorException.class)
@@ -73,7 +73,7 @@ class S3EndpointTest {
     }
 
     @Test
-    void connectionsAreTakenAndDropped() {
+    void failsWhenConnectionsAreDropped() {
         var _ = Thread.ofVirtual().start(this::drop);
         assertThatThrownBy(() -> endpoint.createBucket("bucket"))
                 .isInstanceOf(OperatorException.class);
@@ -90,7 +90,7 @@ class S3EndpointTest {
     }
 
     @Test
-    void nothingIsAnswered() {
+    void timesOutWithoutResponse() {
         assertThatThrownBy(() -> endpoint.createBucket("bucket")) // The kernel accepts the connection.
                 .isInstanceOf(OperatorException.class)
                 .hasMessageContaining("still running");

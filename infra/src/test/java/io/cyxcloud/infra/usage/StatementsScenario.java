@@ -24,7 +24,7 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.infra.broker.WriterTimestamps;
 import io.cyxcloud.infra.usage.core.ClosedDays;
-import io.cyxcloud.infra.usage.core.Statement;
+import io.cyxcloud.infra.usage.core.UsageStatement;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -60,8 +60,8 @@ public final class StatementsScenario {
     /**
  * Runs the scenario and returns the first day's statement, in which a node has 10,000 byte-hours.
  */
-    public Statement run() throws Exception {
-        Statements statements = new Statements(kafka);
+    public UsageStatement run() throws Exception {
+        UsageStatements statements = new UsageStatements(kafka);
         long nowMs = FIRST.plus(2).beginMs() + 2 * HOUR_MS;
         try (Producer<byte[], byte[]> log =
                         new KafkaProducer<>(
@@ -74,19 +74,19 @@ public final class StatementsScenario {
             write(log, Topics.ACCESS_LOG, 1, request());
             write(log, Topics.SHARD_EVENTS, 14, stored(1));
             assertThat(statements.due(FIRST.plus(1).beginMs() + HOUR_MS / 2)).isEmpty();
-            List<Statement> closed = statements.close(statements.due(nowMs).orElseThrow(), nowMs);
+            List<UsageStatement> closed = statements.close(statements.due(nowMs).orElseThrow(), nowMs);
             assertThat(closed)
                     .containsExactly(
-                            new Statement(FIRST, List.of(tenant(), node(10 * 1_000))),
-                            new Statement(FIRST.plus(1), List.of(node(24 * 1_000))));
+                            new UsageStatement(FIRST, List.of(tenant(), node(10 * 1_000))),
+                            new UsageStatement(FIRST.plus(1), List.of(node(24 * 1_000))));
             assertThat(statements.due(nowMs)).isEmpty();
             write(log, Topics.SHARD_EVENTS, 15, stored(2)); // This record arrives after its day was closed.
         }
         ClosedDays read = statements.read(_ -> true);
-        assertThat(read.statements()).first().isEqualTo(statements.deriveAgain(end(read, FIRST)));
+        assertThat(read.statements()).first().isEqualTo(statements.recompute(end(read, FIRST)));
         assertThat(read.statements())
                 .last()
-                .isEqualTo(statements.deriveAgain(end(read, FIRST.plus(1))));
+                .isEqualTo(statements.recompute(end(read, FIRST.plus(1))));
         return read.statements().getFirst();
     }
 
@@ -121,7 +121,7 @@ public final class StatementsScenario {
     private static <T> void write(Producer<byte[], byte[]> log, Topic<T> topic, int hour, T event)
             throws Exception {
         long atMs = FIRST.beginMs() + hour * HOUR_MS;
-        byte[] value = AvroCodec.ofEvents(topic.valueType()).encode(event);
+        byte[] value = AvroCodec.forEvents(topic.valueType()).encode(event);
         byte[] key = Objects.requireNonNullElse(RecordKeys.ofSubject(event), new byte[0]);
         int partition = RecordKeys.partition(key, log.partitionsFor(topic.name()).size());
         log.send(

@@ -1,4 +1,4 @@
-// Solana's virtual machine behind as much of the JSON-RPC API as payments need. Prints its port.
+// Serves the subset of Solana's JSON-RPC API that payments use, backed by LiteSVM. Prints its port.
 const http = require('http');
 const { LiteSVM, FailedTransactionMetadata } = require('litesvm');
 
@@ -54,14 +54,14 @@ const server = http.createServer(async (request, response) => {
     body += piece;
   }
   const { id, method, params } = JSON.parse(body);
-  const answer = { jsonrpc: '2.0', id };
+  const reply = { jsonrpc: '2.0', id };
   height++;
   try {
-    answer.result = methods[method](params);
+    reply.result = methods[method](params);
   } catch (e) {
-    answer.error = { code: -32002, message: e.message };
+    reply.error = { code: -32002, message: e.message };
   }
   response.setHeader('content-type', 'application/json');
-  response.end(JSON.stringify(answer));
+  response.end(JSON.stringify(reply));
 });
 server.listen(0, '127.0.0.1', () => console.log(server.address().port));

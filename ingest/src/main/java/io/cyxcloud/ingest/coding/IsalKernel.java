@@ -46,7 +46,7 @@ final class IsalKernel implements Kernel {
                 encodeData.invokeExact(length, columns, rows, tables, data, coding);
             }
         } catch (Throwable e) {
-            throw IsalLibrary.fault(e);
+            throw IsalLibrary.callFailure(e);
         }
     }
 }

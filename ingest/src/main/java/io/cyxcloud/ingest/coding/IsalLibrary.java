@@ -89,7 +89,7 @@ final class IsalLibrary {
             }
             initTables.invokeExact(columns, rows, matrix, tables);
         } catch (Throwable e) {
-            throw fault(e);
+            throw callFailure(e);
         }
         return new IsalKernel(encodeData, encodeDataUpdate, tables);
     }
@@ -97,7 +97,7 @@ final class IsalLibrary {
     /**
  * Wraps a failure of a native call. C functions do not throw, so the cause is always in the JVM.
  */
-    static IllegalStateException fault(Throwable thrown) {
+    static IllegalStateException callFailure(Throwable thrown) {
         if (thrown instanceof Error error) {
             throw error;
         }

@@ -24,7 +24,7 @@ public record ChunkGeometry(int plainBytes, int dataShards, int tailBytes) {
  */
     public static final int TAG_BYTES = 16;
 
-    public static final int SEALED_SEGMENT_BYTES = SEGMENT_BYTES + TAG_BYTES;
+    public static final int ENCRYPTED_SEGMENT_BYTES = SEGMENT_BYTES + TAG_BYTES;
 
     public ChunkGeometry {
         if (plainBytes < 1
@@ -57,7 +57,7 @@ public record ChunkGeometry(int plainBytes, int dataShards, int tailBytes) {
     /**
  * Returns the total length of the encrypted segments.
  */
-    public int sealedBytes() {
+    public int encryptedBytes() {
         return plainBytes + segmentCount() * TAG_BYTES;
     }
 
@@ -65,14 +65,14 @@ public record ChunkGeometry(int plainBytes, int dataShards, int tailBytes) {
  * Returns the chunk length without padding.
  */
     public int chunkBytes() {
-        return sealedBytes() + tailBytes;
+        return encryptedBytes() + tailBytes;
     }
 
     /**
  * Returns the offset of segment {@code index} in the encrypted chunk.
  */
-    public int sealedOffset(int index) {
-        return index * SEALED_SEGMENT_BYTES;
+    public int encryptedOffset(int index) {
+        return index * ENCRYPTED_SEGMENT_BYTES;
     }
 
     public int shardBytes() {
@@ -94,9 +94,9 @@ public record ChunkGeometry(int plainBytes, int dataShards, int tailBytes) {
             throw new IndexOutOfBoundsException(from + ".." + to + " of " + plainBytes);
         }
         int last = segmentOf(to - 1);
-        int sealedFrom = sealedOffset(segmentOf(from));
-        int sealedTo = sealedOffset(last) + segmentPlainBytes(last) + TAG_BYTES;
-        return shardRanges(sealedFrom, sealedTo, shardBytes());
+        int encryptedFrom = encryptedOffset(segmentOf(from));
+        int encryptedTo = encryptedOffset(last) + segmentPlainBytes(last) + TAG_BYTES;
+        return shardRanges(encryptedFrom, encryptedTo, shardBytes());
     }
 
     /**

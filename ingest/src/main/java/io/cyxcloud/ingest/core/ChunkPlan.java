@@ -38,7 +38,7 @@ public record ChunkPlan(ChunkSizes sizes, long lengthBytes) {
  */
     public static ChunkPlan of(long lengthBytes, int chunkSizeBytes) {
         return new ChunkPlan(
-                ChunkSizes.alike((int) Math.min(lengthBytes, chunkSizeBytes)), lengthBytes);
+                ChunkSizes.uniform((int) Math.min(lengthBytes, chunkSizeBytes)), lengthBytes);
     }
 
     public int chunkCount() {

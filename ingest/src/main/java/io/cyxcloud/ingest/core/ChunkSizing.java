@@ -31,12 +31,12 @@ public sealed interface ChunkSizing {
 
         @Override
         public ChunkSizes ofLength(long lengthBytes) {
-            return ChunkSizes.alike((int) Math.min(lengthBytes, chunkSizeBytes));
+            return ChunkSizes.uniform((int) Math.min(lengthBytes, chunkSizeBytes));
         }
 
         @Override
         public ChunkSizes ofUnknownLength() {
-            return ChunkSizes.alike(chunkSizeBytes);
+            return ChunkSizes.uniform(chunkSizeBytes);
         }
 
         @Override
@@ -98,7 +98,7 @@ public sealed interface ChunkSizing {
                             segments * ChunkPlan.SEGMENT_BYTES,
                             chunkSizeBytesMin,
                             chunkSizeBytesMax);
-            return ChunkSizes.alike((int) Math.min(lengthBytes, size));
+            return ChunkSizes.uniform((int) Math.min(lengthBytes, size));
         }
 
         @Override

@@ -28,7 +28,7 @@ public record ShardRange(int index, int offset, int length) {
     /**
  * Returns whether this range covers all offsets of the given range, ignoring the shard index.
  */
-    public boolean spans(ShardRange that) {
-        return offset <= that.offset && end() >= that.end();
+    public boolean spans(ShardRange other) {
+        return offset <= other.offset && end() >= other.end();
     }
 }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SliceCursor {
     private final List<ChunkPlan> streams;
-    private long left;
+    private long remainingBytes;
     private int streamIndex;
     private long at; // offset within the current stream
 
@@ -26,7 +26,7 @@ public final class SliceCursor {
             throw new IndexOutOfBoundsException(length + " bytes at " + offset + " of " + total);
         }
         this.streams = List.copyOf(streams);
-        this.left = length;
+        this.remainingBytes = length;
         this.at = offset;
     }
 
@@ -35,7 +35,7 @@ public final class SliceCursor {
  * @param bytesMax the approximate maximum length; a shortened slice ends on a segment boundary, and limits below one segment are raised to one segment
  */
     public @Nullable ChunkSlice next(int bytesMax) {
-        if (left == 0) {
+        if (remainingBytes == 0) {
             return null;
         }
         while (at >= streams.get(streamIndex).lengthBytes()) {
@@ -45,13 +45,13 @@ public final class SliceCursor {
         ChunkPlan plan = streams.get(streamIndex);
         int chunk = (int) plan.sizes().indexOf(at);
         int from = (int) (at - plan.sizes().startBytes(chunk));
-        long wanted = Math.min(left, Math.max(ChunkPlan.SEGMENT_BYTES, bytesMax));
+        long wanted = Math.min(remainingBytes, Math.max(ChunkPlan.SEGMENT_BYTES, bytesMax));
         int to = (int) Math.min(plan.chunkLengthBytes(chunk), from + wanted);
-        if (wanted < left && to < plan.chunkLengthBytes(chunk)) {
+        if (wanted < remainingBytes && to < plan.chunkLengthBytes(chunk)) {
             to -= to % ChunkPlan.SEGMENT_BYTES;
         }
         at += to - from;
-        left -= to - from;
+        remainingBytes -= to - from;
         return new ChunkSlice(streamIndex, chunk, from, to);
     }
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Computes the MD5 of one message, batched with concurrent messages when there are any. Bytes handed to other threads are copied, so a buffer passed to {@link #update} may be reused. Not thread-safe.
  */
 public final class Md5 {
-    private static final int STEP_BYTES = Md5State.BYTES_AT_ONCE;
+    private static final int STEP_BYTES = Md5State.BLOCK_SIZE_BYTES;
 
     /**
  * The bytes copied at a time from off-heap memory.
@@ -21,18 +21,18 @@ public final class Md5 {
     private final Md5State state = new Md5State();
 
     /**
- * Holds {@link #collected} bytes that are not hashed yet. Grows to the group's block size on demand.
+ * Holds {@link #bufferedBytes} bytes that are not hashed yet. Grows to the group's block size on demand.
  */
-    private byte[] collecting = new byte[STEP_BYTES];
+    private byte[] buffer = new byte[STEP_BYTES];
 
-    private int collected;
+    private int bufferedBytes;
 
     /**
  * The block submitted to the group. It precedes the buffered bytes.
  */
-    private @Nullable Md5Block left;
+    private @Nullable Md5Block submitted;
 
-    private int unnoted;
+    private int unreportedBytes;
 
     Md5(Md5Group group, long id) {
         this.group = group;
@@ -43,11 +43,11 @@ public final class Md5 {
  * Adds the buffer's remaining bytes and advances its position.
  */
     public void update(ByteBuffer data) {
-        note(data.remaining());
-        if (group.crowded()) {
-            collect(data);
+        recordProgress(data.remaining());
+        if (group.shouldBatch()) {
+            bufferForGroup(data);
         } else {
-            takeAlone(data);
+            hashDirectly(data);
         }
     }
 
@@ -55,80 +55,80 @@ public final class Md5 {
  * Returns the 16-byte MD5 digest. May be called only once.
  */
     public byte[] digest() {
-        settle();
-        return state.digest(collecting, 0, collected);
+        awaitSubmitted();
+        return state.digest(buffer, 0, bufferedBytes);
     }
 
-    private void note(int count) {
-        unnoted += Math.min(count, Md5Group.BLOCK_BYTES);
-        if (unnoted >= Md5Group.BLOCK_BYTES) {
-            unnoted = 0;
-            group.note(id);
+    private void recordProgress(int count) {
+        unreportedBytes += Math.min(count, Md5Group.BLOCK_BYTES);
+        if (unreportedBytes >= Md5Group.BLOCK_BYTES) {
+            unreportedBytes = 0;
+            group.recordActivity(id);
         }
     }
 
-    private void collect(ByteBuffer data) {
+    private void bufferForGroup(ByteBuffer data) {
         while (data.hasRemaining()) {
-            if (collecting.length < Md5Group.BLOCK_BYTES) {
-                collecting = Arrays.copyOf(collecting, Md5Group.BLOCK_BYTES);
+            if (buffer.length < Md5Group.BLOCK_BYTES) {
+                buffer = Arrays.copyOf(buffer, Md5Group.BLOCK_BYTES);
             }
             fill(data, Md5Group.BLOCK_BYTES);
-            if (collected == Md5Group.BLOCK_BYTES) {
-                leave();
+            if (bufferedBytes == Md5Group.BLOCK_BYTES) {
+                submitBlock();
             }
         }
     }
 
-    private void leave() {
-        Md5Block before = left;
-        settle();
-        Md5Block block = new Md5Block(state, collecting);
-        collecting = before == null ? new byte[Md5Group.BLOCK_BYTES] : before.bytes;
-        collected = 0;
-        left = block;
-        group.leave(block);
+    private void submitBlock() {
+        Md5Block previous = submitted;
+        awaitSubmitted();
+        Md5Block block = new Md5Block(state, buffer);
+        buffer = previous == null ? new byte[Md5Group.BLOCK_BYTES] : previous.bytes;
+        bufferedBytes = 0;
+        submitted = block;
+        group.submit(block);
     }
 
-    private void takeAlone(ByteBuffer data) {
-        settle();
-        if (collected > 0) {
-            fill(data, (collected + STEP_BYTES - 1) / STEP_BYTES * STEP_BYTES);
+    private void hashDirectly(ByteBuffer data) {
+        awaitSubmitted();
+        if (bufferedBytes > 0) {
+            fill(data, (bufferedBytes + STEP_BYTES - 1) / STEP_BYTES * STEP_BYTES);
         }
-        takeCollected();
+        hashBuffered();
         if (data.hasArray()) {
             int blocks = data.remaining() / STEP_BYTES;
-            state.take(data.array(), data.arrayOffset() + data.position(), blocks);
+            state.update(data.array(), data.arrayOffset() + data.position(), blocks);
             data.position(data.position() + blocks * STEP_BYTES);
         }
-        if (data.remaining() > collecting.length && collecting.length < COPIED_BYTES) {
-            collecting = new byte[COPIED_BYTES];
+        if (data.remaining() > buffer.length && buffer.length < COPIED_BYTES) {
+            buffer = new byte[COPIED_BYTES];
         }
         while (data.hasRemaining()) {
-            fill(data, collecting.length);
-            takeCollected();
+            fill(data, buffer.length);
+            hashBuffered();
         }
     }
 
     /**
  * Hashes the buffered bytes only if they form complete 64-byte blocks.
  */
-    private void takeCollected() {
-        if (collected % STEP_BYTES == 0) {
-            state.take(collecting, 0, collected / STEP_BYTES);
-            collected = 0;
+    private void hashBuffered() {
+        if (bufferedBytes % STEP_BYTES == 0) {
+            state.update(buffer, 0, bufferedBytes / STEP_BYTES);
+            bufferedBytes = 0;
         }
     }
 
     private void fill(ByteBuffer data, int upTo) {
-        int count = Math.min(data.remaining(), upTo - collected);
-        data.get(collecting, collected, count);
-        collected += count;
+        int count = Math.min(data.remaining(), upTo - bufferedBytes);
+        data.get(buffer, bufferedBytes, count);
+        bufferedBytes += count;
     }
 
-    private void settle() {
-        if (left != null) {
-            group.finish(left);
-            left = null;
+    private void awaitSubmitted() {
+        if (submitted != null) {
+            group.awaitHashed(submitted);
+            submitted = null;
         }
     }
 }

@@ -24,6 +24,6 @@ final class Md5Block {
     }
 
     Md5Lanes.Run run() {
-        return new Md5Lanes.Run(state, bytes, 0, bytes.length / Md5State.BYTES_AT_ONCE);
+        return new Md5Lanes.Run(state, bytes, 0, bytes.length / Md5State.BLOCK_SIZE_BYTES);
     }
 }

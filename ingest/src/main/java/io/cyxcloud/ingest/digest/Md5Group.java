@@ -35,7 +35,7 @@ public final class Md5Group {
     /**
  * While fewer passes are running, cores are idle, so a small batch does not wait for another pass.
  */
-    private static final int PASSES_ALONE_MAX =
+    private static final int EAGER_PASSES_MAX =
             Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
 
     private final int messagesMax;
@@ -45,7 +45,7 @@ public final class Md5Group {
     /**
  * Signalled when a pass ends.
  */
-    private final Condition passed = lock.newCondition();
+    private final Condition passEnded = lock.newCondition();
 
     private final Deque<Md5Block> waiting = new ArrayDeque<>();
     private final long[] recent = new long[RECENT_BLOCKS];
@@ -56,7 +56,7 @@ public final class Md5Group {
     /**
  * The number of distinct messages among the recent blocks. Written under the lock.
  */
-    private volatile int company;
+    private volatile int activeMessages;
 
     Md5Group(int messagesMax) {
         this.messagesMax = messagesMax;
@@ -72,25 +72,25 @@ public final class Md5Group {
     /**
  * Returns whether enough messages are active to hash them together.
  */
-    boolean crowded() {
-        return company >= Md5Lanes.MESSAGES_MIN && messagesMax >= Md5Lanes.MESSAGES_MIN;
+    boolean shouldBatch() {
+        return activeMessages >= Md5Lanes.MESSAGES_MIN && messagesMax >= Md5Lanes.MESSAGES_MIN;
     }
 
     /**
  * Records that the message has received another block of data.
  */
-    void note(long message) {
+    void recordActivity(long message) {
         lock.lock();
         try {
             recent[recentAt] = message;
             recentAt = (recentAt + 1) % RECENT_BLOCKS;
-            company = different(recent);
+            activeMessages = countDistinct(recent);
         } finally {
             lock.unlock();
         }
     }
 
-    private static int different(long[] messages) {
+    private static int countDistinct(long[] messages) {
         int count = 0;
         for (int i = 0; i < messages.length; i++) {
             int same = 0;
@@ -105,13 +105,13 @@ public final class Md5Group {
     /**
  * Submits a block for hashing. Its message must have no other block pending.
  */
-    void leave(Md5Block block) {
+    void submit(Md5Block block) {
         List<Md5Block> batch = List.of();
         lock.lock();
         try {
             waiting.add(block);
             if (waiting.size() >= messagesMax) {
-                batch = batch(block);
+                batch = claimBatch(block);
             }
         } finally {
             lock.unlock();
@@ -122,16 +122,16 @@ public final class Md5Group {
     /**
  * Blocks until this thread or another has hashed the block.
  */
-    void finish(Md5Block block) {
-        awaitCompany(block);
+    void awaitHashed(Md5Block block) {
+        awaitFullerBatch(block);
         List<Md5Block> batch = List.of();
         lock.lock();
         try {
             while (block.phase == Md5Block.Phase.RUNNING) {
-                passed.awaitUninterruptibly();
+                passEnded.awaitUninterruptibly();
             }
             if (block.phase == Md5Block.Phase.WAITING) {
-                batch = batch(block);
+                batch = claimBatch(block);
             }
         } finally {
             lock.unlock();
@@ -146,30 +146,30 @@ public final class Md5Group {
  * Lets other threads submit their blocks for as long as the batch keeps growing.
  */
     @SuppressWarnings("ThreadPriorityCheck") // scheduling affects only speed, not correctness
-    private void awaitCompany(Md5Block block) {
+    private void awaitFullerBatch(Md5Block block) {
         lock.lock();
         try {
             long before = passesEnded;
-            while (passesRunning >= PASSES_ALONE_MAX
+            while (passesRunning >= EAGER_PASSES_MAX
                     && passesEnded == before
-                    && missing(block) > 0) {
-                passed.awaitUninterruptibly();
+                    && freeLanes(block) > 0) {
+                passEnded.awaitUninterruptibly();
             }
         } finally {
             lock.unlock();
         }
-        int missed = Integer.MAX_VALUE;
-        for (int missing = missingNow(block); 0 < missing && missing < missed; ) {
-            missed = missing;
+        int previousFreeCount = Integer.MAX_VALUE;
+        for (int freeCount = lockAndCountFreeLanes(block); 0 < freeCount && freeCount < previousFreeCount; ) {
+            previousFreeCount = freeCount;
             Thread.yield();
-            missing = missingNow(block);
+            freeCount = lockAndCountFreeLanes(block);
         }
     }
 
-    private int missingNow(Md5Block block) {
+    private int lockAndCountFreeLanes(Md5Block block) {
         lock.lock();
         try {
-            return missing(block);
+            return freeLanes(block);
         } finally {
             lock.unlock();
         }
@@ -178,16 +178,16 @@ public final class Md5Group {
     /**
  * Returns how many more blocks could join this block's batch. Requires the lock.
  */
-    private int missing(Md5Block block) {
+    private int freeLanes(Md5Block block) {
         return block.phase == Md5Block.Phase.WAITING
-                ? Math.min(company, messagesMax) - waiting.size()
+                ? Math.min(activeMessages, messagesMax) - waiting.size()
                 : 0;
     }
 
     /**
  * Claims the block, plus other waiting blocks if there are enough to vectorize. Requires the lock.
  */
-    private List<Md5Block> batch(Md5Block block) {
+    private List<Md5Block> claimBatch(Md5Block block) {
         List<Md5Block> batch = new ArrayList<>(messagesMax);
         boolean together = waiting.size() >= Md5Lanes.MESSAGES_MIN;
         waiting.remove(block);
@@ -206,7 +206,7 @@ public final class Md5Group {
         }
         Md5Block.Phase outcome = Md5Block.Phase.FAILED;
         try {
-            Md5Lanes.take(batch.stream().map(Md5Block::run).toList());
+            Md5Lanes.update(batch.stream().map(Md5Block::run).toList());
             outcome = Md5Block.Phase.DONE;
         } finally {
             lock.lock();
@@ -216,7 +216,7 @@ public final class Md5Group {
                 }
                 passesRunning--;
                 passesEnded++;
-                passed.signalAll();
+                passEnded.signalAll();
             } finally {
                 lock.unlock();
             }

@@ -56,33 +56,33 @@ final class ChunkFetch implements Runnable {
     /**
  * The bytes or the failure of a read. If both are null, the fetch was cancelled.
  */
-    private record Answer(
+    private record Response(
             @Nullable Read read, @Nullable ByteBuf bytes, @Nullable Throwable failure) {}
 
     private final ChunkLocation location;
-    private final List<ShardRange> needs;
+    private final List<ShardRange> neededRanges;
     private final ShardSources sources;
-    private final ReaderParts parts;
+    private final ReaderDependencies parts;
     private final CodeFamily family;
 
-    private final Mailbox<Answer> mailbox = new Mailbox<>();
+    private final Mailbox<Response> mailbox = new Mailbox<>();
     private final CompletableFuture<ChunkPieces> result = new CompletableFuture<>();
-    private boolean handedOut; // accessed only by the calling thread
-    private final List<Read> reading = new ArrayList<>();
+    private boolean delivered; // accessed only by the calling thread
+    private final List<Read> inFlight = new ArrayList<>();
     private final List<Piece> pieces = new ArrayList<>();
 
     /**
  * Creates a fetch.
- * @param needs ranges of distinct shards, in shard order
+ * @param neededRanges ranges of distinct shards, in shard order
  * @param bad shards that must not be read
  */
     ChunkFetch(
             ChunkLocation location,
-            List<ShardRange> needs,
-            Set<ShardSources.Bad> bad,
-            ReaderParts parts) {
+            List<ShardRange> neededRanges,
+            Set<ShardSources.Excluded> bad,
+            ReaderDependencies parts) {
         this.location = location;
-        this.needs = List.copyOf(needs);
+        this.neededRanges = List.copyOf(neededRanges);
         this.sources = new ShardSources(location, parts.directory(), bad);
         this.parts = parts;
         this.family = location.scheme().family();
@@ -91,8 +91,8 @@ final class ChunkFetch implements Runnable {
     /**
  * Returns the most memory that a fetch of these ranges can use: the widest range from every shard.
  */
-    static long bytesMax(ChunkLocation location, List<ShardRange> needs) {
-        int widest = needs.stream().mapToInt(ShardRange::length).max().orElse(0);
+    static long bytesMax(ChunkLocation location, List<ShardRange> neededRanges) {
+        int widest = neededRanges.stream().mapToInt(ShardRange::length).max().orElse(0);
         return (long) widest * location.scheme().totalShards();
     }
 
@@ -108,7 +108,7 @@ final class ChunkFetch implements Runnable {
     ChunkPieces await() throws InterruptedIOException {
         try {
             ChunkPieces pieces = result.get();
-            handedOut = true;
+            delivered = true;
             return pieces;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -124,10 +124,10 @@ final class ChunkFetch implements Runnable {
  * Stops the fetch asynchronously and releases the received bytes, unless {@link #await} has already returned them.
  */
     void cancel() {
-        if (handedOut) {
+        if (delivered) {
             return;
         }
-        mailbox.offer(new Answer(null, null, null));
+        mailbox.offer(new Response(null, null, null));
         var _ =
                 result.whenComplete((fetched, e) -> {
                     if (fetched != null) {
@@ -139,17 +139,17 @@ final class ChunkFetch implements Runnable {
     @Override
     public void run() {
         try {
-            while (!needs.stream().allMatch(this::settled)) {
-                needs.forEach(this::expect);
-                if (reading.isEmpty()) {
+            while (!neededRanges.stream().allMatch(this::isSatisfied)) {
+                neededRanges.forEach(this::ensureReadsFor);
+                if (inFlight.isEmpty()) {
                     throw unreadable();
                 }
-                long lateNanos = parts.latency().lateNanos();
-                Answer answer = mailbox.poll(lateNanos);
-                if (answer == null) {
+                long lateNanos = parts.latency().hedgeDelayNanos();
+                Response response = mailbox.poll(lateNanos);
+                if (response == null) {
                     long now = System.nanoTime();
-                    reading.forEach(read -> read.late |= now - read.startedNanos >= lateNanos);
-                } else if (!accept(answer)) {
+                    inFlight.forEach(read -> read.late |= now - read.startedNanos >= lateNanos);
+                } else if (!accept(response)) {
                     throw new IngestException(
                             IngestException.Kind.UNREADABLE, "the read of " + chunk() + " was cancelled");
                 }
@@ -164,25 +164,25 @@ final class ChunkFetch implements Runnable {
             LOG.error("fetch of {} failed unexpectedly", chunk(), e);
             result.completeExceptionally(e);
         } finally {
-            for (Answer rest : mailbox.close()) {
+            for (Response rest : mailbox.close()) {
                 ReferenceCountUtil.safeRelease(rest.bytes());
             }
             pieces.forEach(piece -> piece.bytes().release());
-            reading.forEach(read -> read.future.cancel(false)); // the results are no longer needed
+            inFlight.forEach(read -> read.future.cancel(false)); // the results are no longer needed
         }
     }
 
-    private boolean settled(ShardRange need) {
-        return direct(need) != null
-                || family.sources(need.index(), othersWith(need), new BitSet()).isPresent();
+    private boolean isSatisfied(ShardRange needed) {
+        return direct(needed) != null
+                || family.sources(needed.index(), otherShardsCovering(needed), new BitSet()).isPresent();
     }
 
     /**
  * Returns the piece read from the range's own shard, or null if it has not arrived.
  */
-    private @Nullable Piece direct(ShardRange need) {
+    private @Nullable Piece direct(ShardRange needed) {
         for (Piece piece : pieces) {
-            if (piece.range().index() == need.index() && piece.range().spans(need)) {
+            if (piece.range().index() == needed.index() && piece.range().spans(needed)) {
                 return piece;
             }
         }
@@ -192,36 +192,36 @@ final class ChunkFetch implements Runnable {
     /**
  * Returns the other shards whose received bytes cover the range.
  */
-    private BitSet othersWith(ShardRange need) {
+    private BitSet otherShardsCovering(ShardRange needed) {
         BitSet found = new BitSet();
         for (Piece piece : pieces) {
-            if (piece.range().spans(need)) {
+            if (piece.range().spans(needed)) {
                 found.set(piece.range().index());
             }
         }
-        found.clear(need.index());
+        found.clear(needed.index());
         return found;
     }
 
     /**
  * Starts enough reads to satisfy the range, assuming that every read that is not late succeeds.
  */
-    private void expect(ShardRange need) {
-        if (direct(need) != null || isReading(need.index(), need)) {
+    private void ensureReadsFor(ShardRange needed) {
+        if (direct(needed) != null || isReading(needed.index(), needed)) {
             return;
         }
-        if (start(need, sources.likely(need.index()))) {
+        if (start(needed, sources.likely(needed.index()))) {
             return;
         }
-        BitSet hopeful = othersWith(need);
-        for (Read read : reading) {
-            if (!read.late && read.range.spans(need) && read.range.index() != need.index()) {
-                hopeful.set(read.range.index());
+        BitSet expected = otherShardsCovering(needed);
+        for (Read read : inFlight) {
+            if (!read.late && read.range.spans(needed) && read.range.index() != needed.index()) {
+                expected.set(read.range.index());
             }
         }
-        if (!startOthers(need, hopeful, sources::likely)
-                && !start(need, sources.unlikely(need.index()))) {
-            startOthers(need, hopeful, sources::unlikely);
+        if (!startOthers(needed, expected, sources::likely)
+                && !start(needed, sources.unlikely(needed.index()))) {
+            startOthers(needed, expected, sources::unlikely);
         }
     }
 
@@ -229,23 +229,23 @@ final class ChunkFetch implements Runnable {
  * Reads enough additional shards to satisfy the range together with the expected ones. If no set is enough, reads all candidates and returns false.
  */
     private boolean startOthers(
-            ShardRange need, BitSet hopeful, IntFunction<@Nullable NodeInfo> nodes) {
-        BitSet askable = new BitSet();
+            ShardRange needed, BitSet expected, IntFunction<@Nullable NodeInfo> nodes) {
+        BitSet candidates = new BitSet();
         for (int index = 0; index < family.totalShards(); index++) {
             NodeInfo node = nodes.apply(index);
-            askable.set(index, node != null && !isAsked(need.ofShard(index), node));
+            candidates.set(index, node != null && !isRequested(needed.ofShard(index), node));
         }
-        askable.clear(need.index());
-        Optional<BitSet> enough = family.sources(need.index(), hopeful, askable);
-        BitSet started = (BitSet) enough.orElse(askable).clone();
-        started.andNot(hopeful);
-        started.stream().forEach(index -> start(need.ofShard(index), nodes.apply(index)));
-        hopeful.or(started);
+        candidates.clear(needed.index());
+        Optional<BitSet> enough = family.sources(needed.index(), expected, candidates);
+        BitSet started = (BitSet) enough.orElse(candidates).clone();
+        started.andNot(expected);
+        started.stream().forEach(index -> start(needed.ofShard(index), nodes.apply(index)));
+        expected.or(started);
         return enough.isPresent();
     }
 
     private boolean isReading(int index, ShardRange columns) {
-        return reading.stream()
+        return inFlight.stream()
                 .anyMatch(read ->
                         !read.late && read.range.index() == index && read.range.spans(columns));
     }
@@ -254,24 +254,24 @@ final class ChunkFetch implements Runnable {
  * Starts a read, unless the node is null or the same read is already in flight.
  */
     private boolean start(ShardRange range, @Nullable NodeInfo node) {
-        if (node == null || isAsked(range, node)) {
+        if (node == null || isRequested(range, node)) {
             return false;
         }
         ShardId shard = new ShardId(chunk(), range.index());
         var future = parts.transport().get(node, shard, range.offset(), range.length());
         Read read = new Read(range, node, future);
-        reading.add(read);
+        inFlight.add(read);
         var _ =
                 future.whenComplete((bytes, e) -> {
-                    if (!mailbox.offer(new Answer(read, bytes, e))) {
+                    if (!mailbox.offer(new Response(read, bytes, e))) {
                         ReferenceCountUtil.safeRelease(bytes);
                     }
                 });
         return true;
     }
 
-    private boolean isAsked(ShardRange range, NodeInfo node) {
-        return reading.stream()
+    private boolean isRequested(ShardRange range, NodeInfo node) {
+        return inFlight.stream()
                 .anyMatch(read ->
                         read.node.equals(node)
                                 && read.range.index() == range.index()
@@ -281,19 +281,19 @@ final class ChunkFetch implements Runnable {
     /**
  * Processes a response. Returns false if it is the cancellation signal.
  */
-    private boolean accept(Answer answer) {
-        Read read = answer.read();
+    private boolean accept(Response response) {
+        Read read = response.read();
         if (read == null) {
             return false;
         }
-        reading.remove(read);
-        ByteBuf bytes = answer.bytes();
+        inFlight.remove(read);
+        ByteBuf bytes = response.bytes();
         if (bytes != null) {
-            parts.latency().note(System.nanoTime() - read.startedNanos);
+            parts.latency().recordLatency(System.nanoTime() - read.startedNanos);
             pieces.add(new Piece(read.range, bytes));
             return true;
         }
-        report(read, answer.failure());
+        report(read, response.failure());
         sources.failed(read.range.index(), read.node);
         return true;
     }
@@ -309,7 +309,7 @@ final class ChunkFetch implements Runnable {
                 case CORRUPT ->
                         parts.reports()
                                 .corrupt(shard, read.node.id(), String.valueOf(e.getMessage()));
-                case BUSY, DISK_FULL, UNAVAILABLE, TIMEOUT, PROTOCOL, REFUSED -> {}
+                case BUSY, DISK_FULL, UNAVAILABLE, TIMEOUT, PROTOCOL, REJECTED -> {}
             }
         }
     }
@@ -318,35 +318,35 @@ final class ChunkFetch implements Runnable {
  * Returns one buffer per needed range, either as received or reconstructed.
  */
     private ChunkPieces assemble() {
-        List<ByteBuf> out = new ArrayList<>(needs.size());
+        List<ByteBuf> out = new ArrayList<>(neededRanges.size());
         try {
-            for (ShardRange need : needs) {
-                Piece piece = direct(need);
-                out.add(piece != null ? columns(piece, need).retainedSlice() : rebuild(need));
+            for (ShardRange needed : neededRanges) {
+                Piece piece = direct(needed);
+                out.add(piece != null ? columns(piece, needed).retainedSlice() : rebuild(needed));
             }
-            return new ChunkPieces(needs, out, answered());
+            return new ChunkPieces(neededRanges, out, receivedShards());
         } catch (Throwable e) {
             out.forEach(ByteBuf::release);
             throw e;
         }
     }
 
-    private ByteBuf rebuild(ShardRange need) {
+    private ByteBuf rebuild(ShardRange needed) {
         @Nullable MemorySegment[] shards =
                 new @Nullable MemorySegment[location.scheme().totalShards()];
         for (Piece piece : pieces) {
-            if (piece.range().spans(need)) {
+            if (piece.range().spans(needed)) {
                 shards[piece.range().index()] =
-                        MemorySegment.ofBuffer(columns(piece, need).nioBuffer());
+                        MemorySegment.ofBuffer(columns(piece, needed).nioBuffer());
             }
         }
-        ByteBuf rebuilt = parts.workspace().buffer(need.length());
+        ByteBuf rebuilt = parts.workspace().buffer(needed.length());
         try {
-            rebuilt.writerIndex(need.length());
+            rebuilt.writerIndex(needed.length());
             MemorySegment[] outputs = {MemorySegment.ofBuffer(rebuilt.nioBuffer())};
             parts.workspace()
                     .code(location.scheme())
-                    .reconstruct(shards, new int[] {need.index()}, outputs);
+                    .reconstruct(shards, new int[] {needed.index()}, outputs);
             return rebuilt;
         } catch (Throwable e) {
             rebuilt.release();
@@ -357,25 +357,25 @@ final class ChunkFetch implements Runnable {
     /**
  * Returns an unretained slice of the piece that covers the range.
  */
-    private static ByteBuf columns(Piece piece, ShardRange need) {
+    private static ByteBuf columns(Piece piece, ShardRange needed) {
         ByteBuf bytes = piece.bytes();
         return bytes.slice(
-                bytes.readerIndex() + need.offset() - piece.range().offset(), need.length());
+                bytes.readerIndex() + needed.offset() - piece.range().offset(), needed.length());
     }
 
     /**
  * Returns the indexes of the shards from which bytes were received.
  */
-    private List<Integer> answered() {
+    private List<Integer> receivedShards() {
         return pieces.stream().map(piece -> piece.range().index()).distinct().sorted().toList();
     }
 
     private IngestException unreadable() {
-        int answered = answered().size();
+        int receivedCount = receivedShards().size();
         int k = location.scheme().readQuorum();
         return new IngestException(
                 IngestException.Kind.UNREADABLE,
-                "chunk %d of %s: %d of %d shards are readable, %s".formatted(chunk().index(), chunk().stream(), answered, family.totalShards(), answered < k ? k + " are needed" : "which " + family.label() + " cannot decode"));
+                "chunk %d of %s: %d of %d shards are readable, %s".formatted(chunk().index(), chunk().stream(), receivedCount, family.totalShards(), receivedCount < k ? k + " are needed" : "which " + family.label() + " cannot decode"));
     }
 
     private ChunkId chunk() {

@@ -11,7 +11,7 @@ import io.cyxcloud.ingest.IngestException;
 import io.cyxcloud.ingest.ShardRebuilder;
 import io.cyxcloud.ingest.core.ShardRange;
 import io.cyxcloud.ingest.shards.ByteBudget;
-import io.cyxcloud.ingest.shards.ShardReports;
+import io.cyxcloud.ingest.shards.ShardFailureReporter;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.ingest.shards.Workspace;
 import io.cyxcloud.shardstore.hash.Blake3;
@@ -35,24 +35,24 @@ import org.slf4j.LoggerFactory;
 public final class FetchingRebuilder implements ShardRebuilder {
     private static final Logger LOG = LoggerFactory.getLogger(FetchingRebuilder.class);
 
-    private final ReaderParts parts;
+    private final ReaderDependencies parts;
 
     /**
  * The state of a shard on the target node.
- * @param recorded the hash that the shard was stored with, or null if the node has no record of it
+ * @param recordedHash the hash that the shard was stored with, or null if the node has no record of it
  */
-    private record Found(boolean sound, @Nullable Bytes recorded) {
-        static final Found NOTHING = new Found(false, null);
+    private record TargetState(boolean intact, @Nullable Bytes recordedHash) {
+        static final TargetState ABSENT = new TargetState(false, null);
     }
 
     public FetchingRebuilder(
             IngestConfig config,
             ChunkDirectory directory,
             ShardTransport transport,
-            ShardReports reports,
+            ShardFailureReporter reports,
             Workspace workspace) {
         this.parts =
-                new ReaderParts(
+                new ReaderDependencies(
                         directory,
                         transport,
                         reports,
@@ -64,17 +64,17 @@ public final class FetchingRebuilder implements ShardRebuilder {
     public Map<Integer, Outcome> rebuild(ChunkLocation location, Map<Integer, NodeInfo> targets)
             throws IOException {
         int sizeBytes = location.shardSizeBytes();
-        List<ShardRange> all = whole(targets.keySet(), sizeBytes);
+        List<ShardRange> all = wholeShards(targets.keySet(), sizeBytes);
         Map<Integer, Outcome> outcomes = new TreeMap<>();
-        Map<Integer, Found> lost = new TreeMap<>();
+        Map<Integer, TargetState> lost = new TreeMap<>();
         try (ByteBudget.Lease _ =
                 parts.workspace().budget().acquire(ChunkFetch.bytesMax(location, all))) {
             targets.forEach((index, target) -> {
                 ShardId shard = new ShardId(location.chunk(), index);
                 try {
-                    Found found = find(shard, target, sizeBytes);
-                    if (found.sound() && found.recorded() != null) {
-                        outcomes.put(index, new Outcome.Sound(sizeBytes, found.recorded()));
+                    TargetState found = inspectTarget(shard, target, sizeBytes);
+                    if (found.intact() && found.recordedHash() != null) {
+                        outcomes.put(index, new Outcome.Intact(sizeBytes, found.recordedHash()));
                     } else {
                         lost.put(index, found);
                     }
@@ -89,7 +89,7 @@ public final class FetchingRebuilder implements ShardRebuilder {
                                 location, index, targets.get(index), entry.getValue(), outcomes);
                     });
             if (!lost.isEmpty()) {
-                rebuildOrEach(location, targets, lost, outcomes);
+                rebuildTogetherOrSeparately(location, targets, lost, outcomes);
             }
         }
         return outcomes;
@@ -98,10 +98,10 @@ public final class FetchingRebuilder implements ShardRebuilder {
     /**
  * Rebuilds all lost shards together. If that fails for a code with local groups, rebuilds each shard separately, because they may need different sources.
  */
-    private void rebuildOrEach(
+    private void rebuildTogetherOrSeparately(
             ChunkLocation location,
             Map<Integer, NodeInfo> targets,
-            Map<Integer, Found> lost,
+            Map<Integer, TargetState> lost,
             Map<Integer, Outcome> outcomes)
             throws IOException {
         try {
@@ -110,12 +110,12 @@ public final class FetchingRebuilder implements ShardRebuilder {
             if (location.scheme().localGroups() == 0 || lost.size() == 1) {
                 throw e;
             }
-            for (Map.Entry<Integer, Found> one : lost.entrySet()) {
+            for (Map.Entry<Integer, TargetState> one : lost.entrySet()) {
                 try {
                     rebuild(location, targets, Map.of(one.getKey(), one.getValue()), outcomes);
-                } catch (IngestException alone) {
+                } catch (IngestException singleFailure) {
                     outcomes.put(
-                            one.getKey(), new Outcome.Failed(String.valueOf(alone.getMessage())));
+                            one.getKey(), new Outcome.Failed(String.valueOf(singleFailure.getMessage())));
                 }
             }
         }
@@ -124,22 +124,22 @@ public final class FetchingRebuilder implements ShardRebuilder {
     private void rebuild(
             ChunkLocation location,
             Map<Integer, NodeInfo> targets,
-            Map<Integer, Found> lost,
+            Map<Integer, TargetState> lost,
             Map<Integer, Outcome> outcomes)
             throws IOException {
-        List<ShardRange> needs = whole(lost.keySet(), location.shardSizeBytes());
-        Set<ShardSources.Bad> themselves =
+        List<ShardRange> needs = wholeShards(lost.keySet(), location.shardSizeBytes());
+        Set<ShardSources.Excluded> excluded =
                 location.shards().stream()
                         .filter(other -> targets.containsKey(other.index()))
-                        .filter(other -> !(outcomes.get(other.index()) instanceof Outcome.Sound))
-                        .map(other -> new ShardSources.Bad(other.index(), other.node()))
+                        .filter(other -> !(outcomes.get(other.index()) instanceof Outcome.Intact))
+                        .map(other -> new ShardSources.Excluded(other.index(), other.node()))
                         .collect(Collectors.toSet());
-        ChunkFetch fetch = new ChunkFetch(location, needs, themselves, parts).start();
+        ChunkFetch fetch = new ChunkFetch(location, needs, excluded, parts).start();
         try (ChunkPieces pieces = fetch.await()) {
             for (int i = 0; i < needs.size(); i++) {
                 int index = needs.get(i).index();
                 NodeInfo target = targets.get(index);
-                Found found = lost.get(index);
+                TargetState found = lost.get(index);
                 if (target != null && found != null) {
                     ShardId shard = new ShardId(location.chunk(), index);
                     outcomes.put(
@@ -148,7 +148,7 @@ public final class FetchingRebuilder implements ShardRebuilder {
                                     shard,
                                     target,
                                     pieces.piece(i),
-                                    found.recorded(),
+                                    found.recordedHash(),
                                     pieces.sources()));
                 }
             }
@@ -165,7 +165,7 @@ public final class FetchingRebuilder implements ShardRebuilder {
             ChunkLocation location,
             int index,
             @Nullable NodeInfo target,
-            Found found,
+            TargetState found,
             Map<Integer, Outcome> outcomes) {
         if (target == null) {
             return false;
@@ -180,15 +180,15 @@ public final class FetchingRebuilder implements ShardRebuilder {
             ByteBuf bytes =
                     parts.directory()
                             .node(other.node())
-                            .filter(node -> node.health().answers())
+                            .filter(node -> node.health().isResponsive())
                             .map(node -> readVerified(shard, node, location.shardSizeBytes()))
                             .orElse(null);
             if (bytes == null) {
                 continue;
             }
             try {
-                Outcome outcome = store(shard, target, bytes, found.recorded(), List.of());
-                if (!(outcome instanceof Outcome.Doubtful)) {
+                Outcome outcome = store(shard, target, bytes, found.recordedHash(), List.of());
+                if (!(outcome instanceof Outcome.HashMismatch)) {
                     outcomes.put(index, outcome);
                     return true;
                 }
@@ -204,9 +204,9 @@ public final class FetchingRebuilder implements ShardRebuilder {
  */
     private @Nullable ByteBuf readVerified(ShardId shard, NodeInfo node, int sizeBytes) {
         try {
-            Bytes recorded = parts.transport().stat(node, shard).join().blake3();
+            Bytes recordedHash = parts.transport().stat(node, shard).join().blake3();
             ByteBuf bytes = parts.transport().get(node, shard, 0, sizeBytes).join();
-            if (Blake3.hash(bytes.nioBuffer()).equals(recorded)) {
+            if (Blake3.hash(bytes.nioBuffer()).equals(recordedHash)) {
                 return bytes;
             }
             bytes.release();
@@ -223,11 +223,11 @@ public final class FetchingRebuilder implements ShardRebuilder {
             ShardId shard,
             NodeInfo target,
             ByteBuf rebuilt,
-            @Nullable Bytes recorded,
+            @Nullable Bytes recordedHash,
             List<Integer> sources) {
         Bytes hash = Blake3.hash(rebuilt.nioBuffer());
-        if (recorded != null && !recorded.equals(hash)) {
-            return new Outcome.Doubtful("the rebuilt shard does not match the recorded hash");
+        if (recordedHash != null && !recordedHash.equals(hash)) {
+            return new Outcome.HashMismatch("the rebuilt shard does not match the recorded hash");
         }
         int sizeBytes = rebuilt.readableBytes();
         try {
@@ -242,27 +242,27 @@ public final class FetchingRebuilder implements ShardRebuilder {
  * Checks the shard's state on the target node. No sources are read for a target that does not respond.
  * @throws ShardException if the node does not respond
  */
-    private Found find(ShardId shard, NodeInfo target, int sizeBytes) {
-        Bytes recorded = null;
+    private TargetState inspectTarget(ShardId shard, NodeInfo target, int sizeBytes) {
+        Bytes recordedHash = null;
         try {
-            recorded = parts.transport().stat(target, shard).join().blake3();
+            recordedHash = parts.transport().stat(target, shard).join().blake3();
             ByteBuf bytes = parts.transport().get(target, shard, 0, sizeBytes).join();
             try {
-                return new Found(Blake3.hash(bytes.nioBuffer()).equals(recorded), recorded);
+                return new TargetState(Blake3.hash(bytes.nioBuffer()).equals(recordedHash), recordedHash);
             } finally {
                 bytes.release();
             }
         } catch (CompletionException e) {
             ShardException cause = shardException(e);
             return switch (cause.failure()) {
-                case NOT_FOUND, REFUSED -> Found.NOTHING;
-                case CORRUPT -> new Found(false, recorded);
+                case NOT_FOUND, REJECTED -> TargetState.ABSENT;
+                case CORRUPT -> new TargetState(false, recordedHash);
                 case BUSY, DISK_FULL, UNAVAILABLE, TIMEOUT, PROTOCOL -> throw cause;
             };
         }
     }
 
-    private static List<ShardRange> whole(Set<Integer> indexes, int sizeBytes) {
+    private static List<ShardRange> wholeShards(Set<Integer> indexes, int sizeBytes) {
         return indexes.stream().sorted().map(i -> new ShardRange(i, 0, sizeBytes)).toList();
     }
 

@@ -4,7 +4,7 @@ import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.object.StreamLabel;
 import io.cyxcloud.ingest.core.ChunkGeometry;
 import io.cyxcloud.ingest.core.LabelFooter;
-import io.cyxcloud.ingest.seal.LabelSealer;
+import io.cyxcloud.ingest.seal.LabelCipher;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
@@ -13,8 +13,8 @@ import java.util.Set;
  * Reads the stream labels stored in chunks, for recovery after metadata is lost. Thread-safe.
  */
 public final class LabelReader {
-    private final ReaderParts parts;
-    private final LabelSealer labels;
+    private final ReaderDependencies parts;
+    private final LabelCipher labels;
 
     /**
  * A chunk's label and footer.
@@ -23,7 +23,7 @@ public final class LabelReader {
  */
     public record LabelledChunk(StreamLabel label, int plainBytes, boolean last) {}
 
-    LabelReader(ReaderParts parts, LabelSealer labels) {
+    LabelReader(ReaderDependencies parts, LabelCipher labels) {
         this.parts = parts;
         this.labels = labels;
     }
@@ -45,7 +45,7 @@ public final class LabelReader {
             return Optional.empty();
         }
         byte[] label = bytes(location, footerAt - footer.labelBytes(), footer.labelBytes());
-        return labels.open(location.chunk().stream(), label)
+        return labels.decrypt(location.chunk().stream(), label)
                 .map(found -> new LabelledChunk(found, footer.plainBytes(), footer.last()));
     }
 

@@ -16,8 +16,8 @@ final class Mailbox<T> {
     /**
  * Returns whether the message was accepted. If not, the sender still owns it.
  */
-    synchronized boolean offer(T letter) {
-        return !closed && queue.offer(letter);
+    synchronized boolean offer(T message) {
+        return !closed && queue.offer(message);
     }
 
     @Nullable T poll(long timeoutNanos) throws InterruptedException {

@@ -8,8 +8,8 @@ import io.cyxcloud.ingest.StreamReader;
 import io.cyxcloud.ingest.seal.KeyChoice;
 import io.cyxcloud.ingest.seal.KeyProvider;
 import io.cyxcloud.ingest.seal.KeyRing;
-import io.cyxcloud.ingest.seal.LabelSealer;
-import io.cyxcloud.ingest.shards.ShardReports;
+import io.cyxcloud.ingest.seal.LabelCipher;
+import io.cyxcloud.ingest.shards.ShardFailureReporter;
 import io.cyxcloud.ingest.shards.ShardTransport;
 import io.cyxcloud.ingest.shards.Workspace;
 import java.io.IOException;
@@ -22,20 +22,20 @@ public final class PrefetchingReader implements StreamReader {
     private final IngestConfig config;
     private final KeyRing ring;
     private final KeyProvider keys;
-    private final ReaderParts parts;
+    private final ReaderDependencies parts;
 
     public PrefetchingReader(
             IngestConfig config,
             ChunkDirectory directory,
             ShardTransport transport,
             KeyRing ring,
-            ShardReports reports,
+            ShardFailureReporter reports,
             Workspace workspace) {
         this(
                 config,
                 ring,
                 ring,
-                new ReaderParts(
+                new ReaderDependencies(
                         directory,
                         transport,
                         reports,
@@ -44,7 +44,7 @@ public final class PrefetchingReader implements StreamReader {
     }
 
     private PrefetchingReader(
-            IngestConfig config, KeyRing ring, KeyProvider keys, ReaderParts parts) {
+            IngestConfig config, KeyRing ring, KeyProvider keys, ReaderDependencies parts) {
         this.config = config;
         this.ring = ring;
         this.keys = keys;
@@ -65,7 +65,7 @@ public final class PrefetchingReader implements StreamReader {
  * Returns a reader for the stream labels stored in chunks.
  */
     public LabelReader labels() {
-        return new LabelReader(parts, new LabelSealer(ring));
+        return new LabelReader(parts, new LabelCipher(ring));
     }
 
     @Override

@@ -7,7 +7,7 @@ import io.cyxcloud.ingest.IngestException;
 import io.cyxcloud.ingest.core.ChunkGeometry;
 import io.cyxcloud.ingest.core.ChunkPlan;
 import io.cyxcloud.ingest.core.ChunkSlice;
-import io.cyxcloud.ingest.core.ReadPace;
+import io.cyxcloud.ingest.core.ReadSliceSizer;
 import io.cyxcloud.ingest.core.ShardRange;
 import io.cyxcloud.ingest.core.SliceCursor;
 import io.cyxcloud.ingest.seal.KeyProvider;
@@ -26,42 +26,42 @@ import org.jspecify.annotations.Nullable;
  * <p>Only the first chunk waits for memory. Later chunks are prefetched only if memory is spare, so a read that waits for memory holds none. While memory is scarce, a read that is blocked on its sink also releases its memory.
  */
 final class RangeRead {
-    private record Planned(ChunkSlice slice, ChunkLocation location, List<ShardRange> needs) {}
+    private record PlannedChunk(ChunkSlice slice, ChunkLocation location, List<ShardRange> ranges) {}
 
     /**
  * An in-flight chunk fetch and its memory reservation.
  */
-    private record Ahead(Planned planned, ByteBudget.Lease lease, ChunkFetch fetch) {}
+    private record Prefetch(PlannedChunk planned, ByteBudget.Lease lease, ChunkFetch fetch) {}
 
     private final List<StreamManifest> streams;
     private final List<ChunkPlan> plans;
-    private final int aheadMax;
+    private final int prefetchesMax;
     private final KeyProvider keys;
-    private final ReaderParts parts;
+    private final ReaderDependencies parts;
     private final long offset;
     private final long length;
-    private final ReadPace pace;
+    private final ReadSliceSizer sliceSizer;
     private SliceCursor cursor;
     private ChunkLocator locator;
-    private long handedBytes;
-    private final Deque<Ahead> ahead = new ArrayDeque<>();
-    private @Nullable Planned upcoming;
+    private long deliveredBytes;
+    private final Deque<Prefetch> prefetches = new ArrayDeque<>();
+    private @Nullable PlannedChunk upcoming;
 
     RangeRead(
             List<StreamManifest> streams,
             long offset,
             long length,
-            int aheadMax,
+            int prefetchesMax,
             KeyProvider keys,
-            ReaderParts parts) {
+            ReaderDependencies parts) {
         this.streams = List.copyOf(streams);
         this.plans = streams.stream().map(s -> new ChunkPlan(s.sizes(), s.lengthBytes())).toList();
-        this.aheadMax = aheadMax;
+        this.prefetchesMax = prefetchesMax;
         this.keys = keys;
         this.parts = parts;
         this.offset = offset;
         this.length = length;
-        this.pace = new ReadPace(parts.workspace().budget().isScarce());
+        this.sliceSizer = new ReadSliceSizer(parts.workspace().budget().isScarce());
         planRest();
     }
 
@@ -69,69 +69,69 @@ final class RangeRead {
  * Restarts planning after the delivered bytes. No fetch may be in flight.
  */
     private void planRest() {
-        cursor = new SliceCursor(plans, offset + handedBytes, length - handedBytes);
+        cursor = new SliceCursor(plans, offset + deliveredBytes, length - deliveredBytes);
         locator = new ChunkLocator(parts.directory(), streams, plans, offset + length);
         upcoming = plan();
     }
 
     void run(BodySink sink) throws IOException {
-        SegmentOpener opener = null;
+        SegmentDecryptor decryptor = null;
         int openStream = -1;
         try {
-            for (fetchAhead(); !ahead.isEmpty(); fetchAhead()) {
-                int stream = ahead.getFirst().planned().slice().streamIndex();
-                if (opener == null || stream != openStream) {
-                    if (opener != null) {
-                        opener.close();
+            for (fetchAhead(); !prefetches.isEmpty(); fetchAhead()) {
+                int stream = prefetches.getFirst().planned().slice().streamIndex();
+                if (decryptor == null || stream != openStream) {
+                    if (decryptor != null) {
+                        decryptor.close();
                     }
-                    opener =
-                            new SegmentOpener(
+                    decryptor =
+                            new SegmentDecryptor(
                                     streams.get(stream),
                                     plans.get(stream),
                                     keys,
                                     parts.workspace());
                     openStream = stream;
                 }
-                handHead(opener, sink);
+                deliverFirst(decryptor, sink);
             }
         } finally {
-            if (opener != null) {
-                opener.close();
+            if (decryptor != null) {
+                decryptor.close();
             }
-            dropAhead();
+            cancelPrefetches();
         }
     }
 
-    private void dropAhead() {
-        for (Ahead rest : ahead) {
+    private void cancelPrefetches() {
+        for (Prefetch rest : prefetches) {
             rest.fetch().cancel();
             rest.lease().close();
         }
-        ahead.clear();
+        prefetches.clear();
     }
 
     private void fetchAhead() throws InterruptedIOException {
         ByteBudget budget = parts.workspace().budget();
-        while (ahead.size() < aheadMax && upcoming != null) {
-            long bytes = ChunkFetch.bytesMax(upcoming.location(), upcoming.needs());
+        while (prefetches.size() < prefetchesMax && upcoming != null) {
+            long bytes = ChunkFetch.bytesMax(upcoming.location(), upcoming.ranges());
             ByteBudget.Lease lease =
-                    ahead.isEmpty() ? budget.acquire(bytes) : budget.tryAcquireSpare(bytes);
+                    prefetches.isEmpty() ? budget.acquire(bytes) : budget.tryAcquireSpare(bytes);
             if (lease == null) {
                 return;
             }
-            ahead.add(new Ahead(upcoming, lease, fetch(upcoming, Set.of())));
+            prefetches.add(new Prefetch(upcoming, lease, fetch(upcoming, Set.of())));
             upcoming = plan();
         }
     }
 
-    private @Nullable Planned plan() {
-        ChunkSlice slice = cursor.next(pace.sliceBytesMax());
+    private @Nullable PlannedChunk plan() {
+        ChunkSlice slice = cursor.next(sliceSizer.sliceBytesMax());
         if (slice == null) {
             return null;
         }
         ChunkLocation location = locator.locate(slice.streamIndex(), slice.chunkIndex());
         int chunkBytes = plans.get(slice.streamIndex()).chunkLengthBytes(slice.chunkIndex());
-        int sealedBytes = new ChunkGeometry(chunkBytes, 1).sealedBytes();
+        int sealedBytes = new ChunkGeometry(chunkBytes, 1).encryptedBytes();
         int tailBytes = location.lengthBytes() - sealedBytes;
         if (tailBytes < 0) {
             throw new IngestException(
@@ -139,41 +139,41 @@ final class RangeRead {
                     "chunk %s has %d bytes according to its placement but %d according to its manifest".formatted(location.chunk(), location.lengthBytes(), sealedBytes));
         }
         var geometry = new ChunkGeometry(chunkBytes, location.scheme().dataShards(), tailBytes);
-        return new Planned(slice, location, geometry.shardRanges(slice.from(), slice.to()));
+        return new PlannedChunk(slice, location, geometry.shardRanges(slice.from(), slice.to()));
     }
 
-    private ChunkFetch fetch(Planned planned, Set<ShardSources.Bad> bad) {
-        return new ChunkFetch(planned.location(), planned.needs(), bad, parts).start();
+    private ChunkFetch fetch(PlannedChunk planned, Set<ShardSources.Excluded> bad) {
+        return new ChunkFetch(planned.location(), planned.ranges(), bad, parts).start();
     }
 
-    private void handHead(SegmentOpener opener, BodySink sink) throws IOException {
-        Ahead head = ahead.getFirst();
-        Planned planned = head.planned();
+    private void deliverFirst(SegmentDecryptor decryptor, BodySink sink) throws IOException {
+        Prefetch head = prefetches.getFirst();
+        PlannedChunk planned = head.planned();
         ChunkSlice slice = planned.slice();
         int segment = ChunkGeometry.segmentOf(slice.from());
         try (ChunkPieces pieces = head.fetch().await()) {
-            sink.whenBehind(() -> giveBack(pieces));
+            sink.onBackpressure(() -> releaseMemory(pieces));
             long startNs = System.nanoTime();
-            segment = opener.open(slice, pieces, segment, sink);
-            sink.whenBehind(() -> {});
-            int taken = bytesBefore(segment, slice);
-            pace.took(taken, System.nanoTime() - startNs);
+            segment = decryptor.decrypt(slice, pieces, segment, sink);
+            sink.onBackpressure(() -> {});
+            int consumedBytes = bytesBefore(segment, slice);
+            sliceSizer.recordConsumed(consumedBytes, System.nanoTime() - startNs);
             if (pieces.isClosed()) {
-                handedBytes += taken;
+                deliveredBytes += consumedBytes;
                 planRest();
                 return;
             }
         }
-        if (segment != SegmentOpener.ALL_OPENED) {
-            handAgain(planned, segment, opener, sink);
+        if (segment != SegmentDecryptor.ALL_DECRYPTED) {
+            retryWithoutCorruptShards(planned, segment, decryptor, sink);
         }
-        handedBytes += slice.to() - slice.from();
-        ahead.removeFirst();
+        deliveredBytes += slice.to() - slice.from();
+        prefetches.removeFirst();
         head.lease().close();
     }
 
     private static int bytesBefore(int segment, ChunkSlice slice) {
-        return segment == SegmentOpener.ALL_OPENED
+        return segment == SegmentDecryptor.ALL_DECRYPTED
                 ? slice.to() - slice.from()
                 : Math.max(0, segment * ChunkPlan.SEGMENT_BYTES - slice.from());
     }
@@ -181,22 +181,22 @@ final class RangeRead {
     /**
  * Handles backpressure from the sink. If memory is scarce, drops the fetched data, which is fetched again when the sink resumes.
  */
-    private void giveBack(ChunkPieces pieces) {
+    private void releaseMemory(ChunkPieces pieces) {
         if (parts.workspace().budget().isScarce()) {
             pieces.close();
-            dropAhead();
+            cancelPrefetches();
         }
     }
 
     /**
  * Handles a tag mismatch that no checksum detected by locating the corrupt shards and fetching again without them.
  */
-    private void handAgain(Planned planned, int segment, SegmentOpener opener, BodySink sink)
+    private void retryWithoutCorruptShards(PlannedChunk planned, int segment, SegmentDecryptor decryptor, BodySink sink)
             throws IOException {
-        Set<ShardSources.Bad> bad = new CorruptionTrace(parts).badShards(planned.location());
+        Set<ShardSources.Excluded> bad = new CorruptShardFinder(parts).badShards(planned.location());
         ChunkFetch again = fetch(planned, bad);
         try (ChunkPieces pieces = again.await()) {
-            if (opener.open(planned.slice(), pieces, segment, sink) == SegmentOpener.ALL_OPENED) {
+            if (decryptor.decrypt(planned.slice(), pieces, segment, sink) == SegmentDecryptor.ALL_DECRYPTED) {
                 return;
             }
         }

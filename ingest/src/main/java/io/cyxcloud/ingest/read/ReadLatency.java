@@ -15,16 +15,16 @@ final class ReadLatency {
     private final long maxNanos;
     private final AtomicLongArray recent = new AtomicLongArray(WINDOW);
     private final AtomicInteger count = new AtomicInteger();
-    private volatile long lateNanos;
+    private volatile long hedgeDelayNanos;
 
     ReadLatency(int minMs, int maxMs) {
         this.minNanos = minMs * 1_000_000L;
         this.maxNanos = maxMs * 1_000_000L;
         // Start at the maximum, because connections and code are still cold and each hedge costs a read.
-        this.lateNanos = maxNanos;
+        this.hedgeDelayNanos = maxNanos;
     }
 
-    void note(long nanos) {
+    void recordLatency(long nanos) {
         int number = count.getAndIncrement();
         recent.set(number & (WINDOW - 1), nanos);
         if ((number + 1) % RECOMPUTE_EVERY == 0) {
@@ -33,11 +33,11 @@ final class ReadLatency {
             Arrays.setAll(sorted, recent::get);
             Arrays.sort(sorted);
             long p95 = sorted[(int) (filled * 0.95)];
-            lateNanos = Math.clamp(3 * p95, minNanos, maxNanos);
+            hedgeDelayNanos = Math.clamp(3 * p95, minNanos, maxNanos);
         }
     }
 
-    long lateNanos() {
-        return lateNanos;
+    long hedgeDelayNanos() {
+        return hedgeDelayNanos;
     }
 }

@@ -20,19 +20,19 @@ final class ShardSources {
     /**
  * A copy of a shard that must not be read because it was found to be corrupt.
  */
-    record Bad(int index, NodeId node) {}
+    record Excluded(int index, NodeId node) {}
 
     private final List<Deque<NodeInfo>> likely = new ArrayList<>();
     private final List<Deque<NodeInfo>> unlikely = new ArrayList<>();
 
-    ShardSources(ChunkLocation location, ChunkDirectory directory, Set<Bad> bad) {
+    ShardSources(ChunkLocation location, ChunkDirectory directory, Set<Excluded> excluded) {
         for (int index = 0; index < location.scheme().totalShards(); index++) {
             likely.add(new ArrayDeque<>());
             unlikely.add(new ArrayDeque<>());
         }
         location.shards().stream()
                 .filter(shard -> shard.index() < likely.size())
-                .filter(shard -> !bad.contains(new Bad(shard.index(), shard.node())))
+                .filter(shard -> !excluded.contains(new Excluded(shard.index(), shard.node())))
                 .sorted(Comparator.comparing(ShardLocation::acknowledged).reversed())
                 .forEach(shard -> directory.node(shard.node()).ifPresent(n -> add(shard, n)));
     }
@@ -60,6 +60,6 @@ final class ShardSources {
     }
 
     private void add(ShardLocation shard, NodeInfo node) {
-        (node.health().answers() ? likely : unlikely).get(shard.index()).add(node);
+        (node.health().isResponsive() ? likely : unlikely).get(shard.index()).add(node);
     }
 }

@@ -25,8 +25,8 @@ public final class ClientKey implements KeyProvider {
  */
     private static final String ID = "client";
 
-    private static final String TO_WRAP = "cyx-client wrap";
-    private static final String TO_CHECK = "cyx-client check";
+    private static final String WRAP_PURPOSE = "cyx-client wrap";
+    private static final String CHECK_PURPOSE = "cyx-client check";
     private static final int SALT_BYTES = 16;
     private static final int CHECK_BYTES = 16;
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -47,25 +47,25 @@ public final class ClientKey implements KeyProvider {
     /**
  * Returns a salted fingerprint that is stored to detect a wrong key later.
  */
-    public Encryption.ByClientKey mark() {
+    public Encryption.CustomerKeyEncryption fingerprint() {
         byte[] salt = new byte[SALT_BYTES];
         RANDOM.nextBytes(salt);
-        return new Encryption.ByClientKey(
-                Bytes.copyOf(salt), Bytes.copyOf(derive(salt, TO_CHECK, CHECK_BYTES)));
+        return new Encryption.CustomerKeyEncryption(
+                Bytes.copyOf(salt), Bytes.copyOf(derive(salt, CHECK_PURPOSE, CHECK_BYTES)));
     }
 
     /**
  * Returns whether the fingerprint was derived from this key.
  */
-    public boolean made(Encryption.ByClientKey mark) {
+    public boolean matches(Encryption.CustomerKeyEncryption fingerprint) {
         return MessageDigest.isEqual(
-                derive(mark.salt().toArray(), TO_CHECK, CHECK_BYTES), mark.check().toArray());
+                derive(fingerprint.salt().toArray(), CHECK_PURPOSE, CHECK_BYTES), fingerprint.keyCheck().toArray());
     }
 
     @Override
     public WrappedKey wrap(DataKey dataKey) {
-        Bytes prefix = KeyWrap.freshPrefix();
-        return KeyWrap.wrap(wrapping(prefix), ID, "", prefix, dataKey);
+        Bytes prefix = KeyWrap.randomNoncePrefix();
+        return KeyWrap.wrap(wrappingKey(prefix), ID, "", prefix, dataKey);
     }
 
     @Override
@@ -74,11 +74,11 @@ public final class ClientKey implements KeyProvider {
             throw new IngestException(
                     IngestException.Kind.KEY, "the data key is wrapped with " + wrapped.kekId() + ", not with a client key");
         }
-        return KeyWrap.unwrap(wrapping(wrapped.noncePrefix()), "", wrapped);
+        return KeyWrap.unwrap(wrappingKey(wrapped.noncePrefix()), "", wrapped);
     }
 
-    private SecretKey wrapping(Bytes prefix) {
-        byte[] derived = derive(prefix.toArray(), TO_WRAP, DataKey.KEY_BYTES);
+    private SecretKey wrappingKey(Bytes prefix) {
+        byte[] derived = derive(prefix.toArray(), WRAP_PURPOSE, DataKey.KEY_BYTES);
         try {
             return new SecretKeySpec(derived, "AES");
         } finally {

@@ -24,7 +24,7 @@ public final class DataKey implements SecretKey, AutoCloseable {
         this.content = content;
     }
 
-    public static DataKey fresh() {
+    public static DataKey generate() {
         byte[] content = new byte[KEY_BYTES];
         RANDOM.nextBytes(content);
         return new DataKey(content);

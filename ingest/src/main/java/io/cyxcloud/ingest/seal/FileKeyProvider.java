@@ -16,45 +16,45 @@ import org.slf4j.LoggerFactory;
  */
 public final class FileKeyProvider implements KeyRing {
     private static final Logger LOG = LoggerFactory.getLogger(FileKeyProvider.class);
-    private static final long LOOK_EVERY_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /**
  * Identifies one version of the file. Replacing the file changes the stamp.
  */
-    private record Stamp(@Nullable Object file, long modifiedMs, long sizeBytes) {
-        static final Stamp GONE = new Stamp(null, 0, 0);
+    private record FileStamp(@Nullable Object file, long modifiedMs, long sizeBytes) {
+        static final FileStamp MISSING = new FileStamp(null, 0, 0);
 
-        static Stamp of(Path path) {
+        static FileStamp of(Path path) {
             try {
                 BasicFileAttributes now = Files.readAttributes(path, BasicFileAttributes.class);
-                return new Stamp(now.fileKey(), now.lastModifiedTime().toMillis(), now.size());
+                return new FileStamp(now.fileKey(), now.lastModifiedTime().toMillis(), now.size());
             } catch (IOException e) {
-                return GONE;
+                return MISSING;
             }
         }
     }
 
-    private interface WithPassphrase<T> {
-        T take(@Nullable Passphrase passphrase) throws IOException;
+    private interface PassphraseAction<T> {
+        T run(@Nullable Passphrase passphrase) throws IOException;
     }
 
-    private record Known(KeySet keys, Stamp stamp, long lookedNs) {}
+    private record LoadedKeys(KeySet keys, FileStamp stamp, long checkedNs) {}
 
     private final Path file;
     private final @Nullable Path passphrase;
-    private volatile Known known;
+    private volatile LoadedKeys loaded;
 
     private FileKeyProvider(Path file, @Nullable Path passphrase) throws IOException {
         this.file = file;
         this.passphrase = passphrase;
         if (!Files.exists(file)) {
-            with(opened -> {
-                KeyFile.make(file, opened);
+            withPassphrase(opened -> {
+                KeyFile.createIfAbsent(file, opened);
                 return file;
             });
         }
-        Stamp stamp = Stamp.of(file); // taken before the read, so that a later change is detected
-        this.known = new Known(read(), stamp, System.nanoTime());
+        FileStamp stamp = FileStamp.of(file); // taken before the read, so that a later change is detected
+        this.loaded = new LoadedKeys(read(), stamp, System.nanoTime());
     }
 
     /**
@@ -76,60 +76,60 @@ public final class FileKeyProvider implements KeyRing {
 
     @Override
     public WrappedKey wrap(DataKey key) {
-        return new Named(KeySet.OWN, "").wrap(key);
+        return new NamedKey(KeySet.MASTER, "").wrap(key);
     }
 
     @Override
     public DataKey unwrap(WrappedKey wrapped) {
-        return new Named(KeySet.OWN, "").unwrap(wrapped);
+        return new NamedKey(KeySet.MASTER, "").unwrap(wrapped);
     }
 
     @Override
     public KeyProvider named(String name, String context) {
-        var _ = keys().wrapping(name, System.currentTimeMillis());
-        return new Named(name, context);
+        var _ = keys().versionForWrapping(name, System.currentTimeMillis());
+        return new NamedKey(name, context);
     }
 
     /**
  * A named key bound to one encryption context.
  */
-    private final class Named implements KeyProvider {
+    private final class NamedKey implements KeyProvider {
         private final String name;
         private final String context;
 
-        Named(String name, String context) {
+        NamedKey(String name, String context) {
             this.name = name;
             this.context = context;
         }
 
         @Override
         public WrappedKey wrap(DataKey key) {
-            KeySet.Version by = keys().wrapping(name, System.currentTimeMillis());
-            return KeyWrap.wrap(by.key(), by.id(), context, KeyWrap.freshPrefix(), key);
+            KeySet.Version version = keys().versionForWrapping(name, System.currentTimeMillis());
+            return KeyWrap.wrap(version.key(), version.id(), context, KeyWrap.randomNoncePrefix(), key);
         }
 
         @Override
         public DataKey unwrap(WrappedKey wrapped) {
             KeySet keys = keys();
             if (!keys.has(wrapped.kekId())) {
-                keys = look(); // another gateway may have loaded a new key version first
+                keys = reloadIfChanged(); // another gateway may have loaded a new key version first
             }
-            KeySet.Version by = keys.unwrapping(name, wrapped.kekId());
-            return KeyWrap.unwrap(by.key(), context, wrapped);
+            KeySet.Version version = keys.versionForUnwrapping(name, wrapped.kekId());
+            return KeyWrap.unwrap(version.key(), context, wrapped);
         }
     }
 
     private KeySet keys() {
-        Known now = known;
-        return System.nanoTime() - now.lookedNs < LOOK_EVERY_NS ? now.keys : look();
+        LoadedKeys now = loaded;
+        return System.nanoTime() - now.checkedNs < POLL_INTERVAL_NS ? now.keys : reloadIfChanged();
     }
 
     /**
  * Returns the file's current keys, or the previous keys if the file is unusable.
  */
-    private synchronized KeySet look() {
-        Known before = known;
-        Stamp stamp = Stamp.of(file);
+    private synchronized KeySet reloadIfChanged() {
+        LoadedKeys before = loaded;
+        FileStamp stamp = FileStamp.of(file);
         KeySet keys = before.keys;
         if (!stamp.equals(before.stamp)) {
             try {
@@ -139,20 +139,20 @@ public final class FileKeyProvider implements KeyRing {
                 LOG.error("cannot reload changed key file {}, keeping the previous keys: {}", file, e.getMessage());
             }
         }
-        known = new Known(keys, stamp, System.nanoTime());
+        loaded = new LoadedKeys(keys, stamp, System.nanoTime());
         return keys;
     }
 
     private KeySet read() throws IOException {
-        return with(opened -> KeyFile.read(file, opened));
+        return withPassphrase(opened -> KeyFile.read(file, opened));
     }
 
-    private <T> T with(WithPassphrase<T> step) throws IOException {
+    private <T> T withPassphrase(PassphraseAction<T> step) throws IOException {
         if (passphrase == null) {
-            return step.take(null);
+            return step.run(null);
         }
         try (Passphrase opened = Passphrase.read(passphrase)) {
-            return step.take(opened);
+            return step.run(opened);
         }
     }
 }

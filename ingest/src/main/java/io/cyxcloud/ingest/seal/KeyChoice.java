@@ -8,7 +8,7 @@ public interface KeyChoice {
     /**
  * Selects the cluster's master key.
  */
-    KeyChoice USUAL = keys -> keys;
+    KeyChoice DEFAULT = keys -> keys;
 
     /**
  * Returns the selected key.

@@ -21,9 +21,9 @@ public final class KeyFile {
     /**
  * Creates a file with one key if none exists, locked if a passphrase is given. If several processes race, one wins.
  */
-    static void make(Path file, @Nullable Passphrase passphrase) throws IOException {
+    static void createIfAbsent(Path file, @Nullable Passphrase passphrase) throws IOException {
         if (!Files.exists(file)) {
-            SecretFile.createOnce(file, text(KeySet.of(DataKey.fresh()), passphrase));
+            SecretFile.createOnce(file, text(KeySet.of(DataKey.generate()), passphrase));
         }
     }
 
@@ -68,15 +68,15 @@ public final class KeyFile {
         if (lines.isEmpty() || lines.size() > 2) {
             throw KeyLine.damaged(file);
         }
-        DataKey own = KeyLine.read(file, lines.getFirst(), passphrase);
-        return lines.size() == 1 ? KeySet.of(own) : KeySetLine.read(file, lines.getLast(), own);
+        DataKey master = KeyLine.read(file, lines.getFirst(), passphrase);
+        return lines.size() == 1 ? KeySet.of(master) : KeySetLine.read(file, lines.getLast(), master);
     }
 
     /**
  * Returns the file content, which is a single line if there is only one key version.
  */
     static String text(KeySet keys, @Nullable Passphrase passphrase) {
-        String first = KeyLine.of(keys.newestOwn().key(), passphrase) + "\n";
+        String first = KeyLine.of(keys.newestMaster().key(), passphrase) + "\n";
         return keys.versions().size() == 1 ? first : first + KeySetLine.of(keys) + "\n";
     }
 
@@ -113,10 +113,10 @@ public final class KeyFile {
         if (!Files.exists(file)) {
             throw KeyLine.failure(file + " does not exist");
         }
-        Path turns = file.resolveSibling(file.getFileName() + ".lock");
+        Path lockFile = file.resolveSibling(file.getFileName() + ".lock");
         try (FileChannel channel =
                         FileChannel.open(
-                                turns, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                                lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                 FileLock _ = channel.lock()) {
             KeySet keys = change.apply(read(file, current));
             SecretFile.replace(file, text(keys, next));

@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  * The id is a hash of the key. Every failure is an {@link IngestException} of kind {@code KEY}.
  */
 final class KeyLine {
-    private static final String OPEN_FORMAT = "cyx-kek-1";
+    private static final String UNLOCKED_FORMAT = "cyx-kek-1";
     private static final String LOCKED_FORMAT = "cyx-kek-2";
     private static final String ARGON = "argon2id";
     private static final int NONCE_BYTES = 12;
-    private static final int SEALED_BYTES = DataKey.KEY_BYTES + SegmentCipher.TAG_BYTES;
+    private static final int ENCRYPTED_BYTES = DataKey.KEY_BYTES + SegmentCipher.TAG_BYTES;
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final HexFormat HEX = HexFormat.of();
 
@@ -39,7 +39,7 @@ final class KeyLine {
         byte[] content = key.getEncoded();
         try {
             return passphrase == null
-                    ? "%s %s %s".formatted(OPEN_FORMAT, idOf(key), HEX.formatHex(content))
+                    ? "%s %s %s".formatted(UNLOCKED_FORMAT, idOf(key), HEX.formatHex(content))
                     : locked(content, idOf(key), passphrase);
         } finally {
             Arrays.fill(content, (byte) 0);
@@ -51,12 +51,12 @@ final class KeyLine {
         byte[] nonce = new byte[NONCE_BYTES];
         RANDOM.nextBytes(salt);
         RANDOM.nextBytes(nonce);
-        KeyLock lock = KeyLock.fresh(salt);
-        String head = head(id, lock);
+        KeyLock lock = KeyLock.withDefaultCost(salt);
+        String header = header(id, lock);
         try {
-            byte[] sealed = lock.seal(key, passphrase.content(), nonce, ascii(head));
+            byte[] encrypted = lock.encrypt(key, passphrase.content(), nonce, ascii(header));
             return "%s %s %s%s"
-                    .formatted(head, lock.saltHex(), HEX.formatHex(nonce), HEX.formatHex(sealed));
+                    .formatted(header, lock.saltHex(), HEX.formatHex(nonce), HEX.formatHex(encrypted));
         } catch (GeneralSecurityException e) {
             throw new IngestException(IngestException.Kind.KEY, "the key cannot be locked", e);
         }
@@ -67,11 +67,11 @@ final class KeyLine {
  * @param file used only in error messages
  */
     static DataKey read(Path file, String line, @Nullable Passphrase passphrase) {
-        String[] words = line.split(" ", -1);
-        boolean open = words[0].equals(OPEN_FORMAT) && words.length == 3;
+        String[] fields = line.split(" ", -1);
+        boolean unlocked = fields[0].equals(UNLOCKED_FORMAT) && fields.length == 3;
         boolean locked =
-                words[0].equals(LOCKED_FORMAT) && words.length == 6 && words[2].equals(ARGON);
-        if (!open && !locked) {
+                fields[0].equals(LOCKED_FORMAT) && fields.length == 6 && fields[2].equals(ARGON);
+        if (!unlocked && !locked) {
             throw damaged(file);
         }
         if (locked && passphrase == null) {
@@ -81,31 +81,31 @@ final class KeyLine {
             throw failure(file + " is not locked: run `cyxcloud keys lock` to lock it");
         }
         return DataKey.owning(
-                passphrase == null ? openKey(file, words) : unlock(file, words, passphrase));
+                passphrase == null ? readUnlocked(file, fields) : unlock(file, fields, passphrase));
     }
 
-    private static byte[] openKey(Path file, String[] words) {
+    private static byte[] readUnlocked(Path file, String[] fields) {
         try {
-            return checked(file, HEX.parseHex(words[2]), words[1]);
+            return checked(file, HEX.parseHex(fields[2]), fields[1]);
         } catch (IllegalArgumentException e) {
             throw damaged(file);
         }
     }
 
-    private static byte[] unlock(Path file, String[] words, Passphrase passphrase) {
+    private static byte[] unlock(Path file, String[] fields, Passphrase passphrase) {
         try {
-            KeyLock lock = KeyLock.parse(words[3], words[4]);
-            byte[] all = HEX.parseHex(words[5]);
-            if (all.length != NONCE_BYTES + SEALED_BYTES) {
+            KeyLock lock = KeyLock.parse(fields[3], fields[4]);
+            byte[] all = HEX.parseHex(fields[5]);
+            if (all.length != NONCE_BYTES + ENCRYPTED_BYTES) {
                 throw damaged(file);
             }
             byte[] key =
-                    lock.open(
+                    lock.decrypt(
                             Arrays.copyOfRange(all, NONCE_BYTES, all.length),
                             passphrase.content(),
                             Arrays.copyOf(all, NONCE_BYTES),
-                            ascii(head(words[1], lock)));
-            return checked(file, key, words[1]);
+                            ascii(header(fields[1], lock)));
+            return checked(file, key, fields[1]);
         } catch (AEADBadTagException e) {
             throw failure("wrong passphrase for " + file);
         } catch (GeneralSecurityException e) {
@@ -122,7 +122,7 @@ final class KeyLine {
         return key;
     }
 
-    private static String head(String id, KeyLock lock) {
+    private static String header(String id, KeyLock lock) {
         return "%s %s %s %s".formatted(LOCKED_FORMAT, id, ARGON, lock.cost());
     }
 

@@ -51,7 +51,7 @@ record KeyLock(int memoryKib, int passes, int lanes, String saltHex) {
         HexFormat.of().parseHex(saltHex);
     }
 
-    static KeyLock fresh(byte[] salt) {
+    static KeyLock withDefaultCost(byte[] salt) {
         return new KeyLock(MEMORY_KIB, PASSES, LANES, HexFormat.of().formatHex(salt));
     }
 
@@ -77,7 +77,7 @@ record KeyLock(int memoryKib, int passes, int lanes, String saltHex) {
     /**
  * Encrypts a key. The nonce and salt are both newly generated, so the pair is never reused.
  */
-    byte[] seal(byte[] key, byte[] passphrase, byte[] nonce, byte[] associated)
+    byte[] encrypt(byte[] key, byte[] passphrase, byte[] nonce, byte[] associated)
             throws GeneralSecurityException {
         return crypt(Cipher.ENCRYPT_MODE, key, passphrase, nonce, associated);
     }
@@ -85,9 +85,9 @@ record KeyLock(int memoryKib, int passes, int lanes, String saltHex) {
     /**
  * Decrypts a key. Throws AEADBadTagException if the passphrase is wrong or the file was modified.
  */
-    byte[] open(byte[] sealed, byte[] passphrase, byte[] nonce, byte[] associated)
+    byte[] decrypt(byte[] encrypted, byte[] passphrase, byte[] nonce, byte[] associated)
             throws GeneralSecurityException {
-        return crypt(Cipher.DECRYPT_MODE, sealed, passphrase, nonce, associated);
+        return crypt(Cipher.DECRYPT_MODE, encrypted, passphrase, nonce, associated);
     }
 
     private byte[] crypt(int mode, byte[] in, byte[] passphrase, byte[] nonce, byte[] associated)

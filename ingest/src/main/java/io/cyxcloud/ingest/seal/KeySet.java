@@ -19,7 +19,7 @@ public final class KeySet {
     /**
  * The name of the master key, which is used when no other key is specified.
  */
-    public static final String OWN = "master";
+    public static final String MASTER = "master";
 
     /**
  * At this limit the file is 2 MB and takes about 20 ms to read.
@@ -53,16 +53,16 @@ public final class KeySet {
             byName.computeIfAbsent(version.name(), _ -> new ArrayList<>()).add(version);
             byId.put(version.id(), version);
         }
-        if (!byName.containsKey(OWN)) {
-            throw new IllegalArgumentException("no key is named " + OWN);
+        if (!byName.containsKey(MASTER)) {
+            throw new IllegalArgumentException("no key is named " + MASTER);
         }
     }
 
     /**
  * Returns a set that contains only the given master key.
  */
-    static KeySet of(DataKey own) {
-        return new KeySet(List.of(version(OWN, 0, own)), Set.of());
+    static KeySet of(DataKey master) {
+        return new KeySet(List.of(version(MASTER, 0, master)), Set.of());
     }
 
     static Version version(String name, long fromMs, DataKey key) {
@@ -74,12 +74,12 @@ public final class KeySet {
  */
     public KeySet create(String name, long nowMs) {
         if (!NAME.matcher(name).matches()) {
-            throw refused(name + ": expected a name of at most 256 letters, digits and _./:+=@-");
+            throw keyError(name + ": expected a name of at most 256 letters, digits and _./:+=@-");
         }
         if (byName.containsKey(name)) {
-            throw refused("key " + name + " already exists");
+            throw keyError("key " + name + " already exists");
         }
-        return with(version(name, nowMs, DataKey.fresh()));
+        return with(version(name, nowMs, DataKey.generate()));
     }
 
     /**
@@ -88,7 +88,7 @@ public final class KeySet {
  */
     public KeySet rotate(String name, long fromMs) {
         of(name);
-        return with(version(name, fromMs, DataKey.fresh()));
+        return with(version(name, fromMs, DataKey.generate()));
     }
 
     /**
@@ -96,8 +96,8 @@ public final class KeySet {
  */
     public KeySet enable(String name, boolean enabled) {
         of(name);
-        if (name.equals(OWN)) {
-            throw refused("the key " + OWN + " cannot be disabled: everything depends on it");
+        if (name.equals(MASTER)) {
+            throw keyError("the key " + MASTER + " cannot be disabled: everything depends on it");
         }
         Set<String> now = new HashSet<>(disabled);
         if (enabled) {
@@ -127,7 +127,7 @@ public final class KeySet {
     /**
  * Returns the currently active version. Throws {@code NO_SUCH_KEY} or {@code KEY_DISABLED}.
  */
-    Version wrapping(String name, long nowMs) {
+    Version versionForWrapping(String name, long nowMs) {
         List<Version> all = enabled(name);
         for (Version version : all.reversed()) {
             if (version.fromMs() <= nowMs) {
@@ -147,17 +147,17 @@ public final class KeySet {
     /**
  * Returns the version with this id. Throws {@code KEY} if it is not a version of the named key.
  */
-    Version unwrapping(String name, String id) {
+    Version versionForUnwrapping(String name, String id) {
         enabled(name);
         Version version = byId.get(id);
         if (version == null || !version.name().equals(name)) {
-            throw refused("the data key is wrapped with " + id + ", which is not a version of key " + name);
+            throw keyError("the data key is wrapped with " + id + ", which is not a version of key " + name);
         }
         return version;
     }
 
-    Version newestOwn() {
-        return of(OWN).getLast();
+    Version newestMaster() {
+        return of(MASTER).getLast();
     }
 
     List<Version> versions() {
@@ -187,14 +187,14 @@ public final class KeySet {
 
     private KeySet with(Version version) {
         if (versions.size() == VERSIONS_MAX) {
-            throw refused("the limit of " + VERSIONS_MAX + " key versions has been reached");
+            throw keyError("the limit of " + VERSIONS_MAX + " key versions has been reached");
         }
         List<Version> more = new ArrayList<>(versions);
         more.add(version);
         return new KeySet(more, disabled);
     }
 
-    private static IngestException refused(String message) {
+    private static IngestException keyError(String message) {
         return new IngestException(IngestException.Kind.KEY, message);
     }
 }

@@ -29,7 +29,7 @@ import javax.crypto.spec.GCMParameterSpec;
  */
 final class KeySetLine {
     private static final String FORMAT = "cyx-keys-1";
-    private static final String FIRST_LINES = "-";
+    private static final String FIRST_LINE_KEY = "-";
     private static final int NONCE_BYTES = 12;
     private static final HexFormat HEX = HexFormat.of();
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -37,21 +37,21 @@ final class KeySetLine {
     private KeySetLine() {}
 
     static String of(KeySet keys) {
-        KeySet.Version own = keys.newestOwn();
+        KeySet.Version master = keys.newestMaster();
         StringBuilder text = new StringBuilder();
         for (KeySet.Version version : keys.versions()) {
             text.append("key %s %d ".formatted(version.name(), version.fromMs()))
-                    .append(version.id().equals(own.id()) ? FIRST_LINES : hex(version.key()))
+                    .append(version.id().equals(master.id()) ? FIRST_LINE_KEY : hex(version.key()))
                     .append('\n');
         }
         keys.disabled().forEach(name -> text.append("disabled ").append(name).append('\n'));
         byte[] nonce = new byte[NONCE_BYTES];
         RANDOM.nextBytes(nonce);
         try {
-            byte[] sealed =
-                    cipher(Cipher.ENCRYPT_MODE, own.key(), nonce)
+            byte[] encrypted =
+                    cipher(Cipher.ENCRYPT_MODE, master.key(), nonce)
                             .doFinal(text.toString().getBytes(StandardCharsets.US_ASCII));
-            return FORMAT + " " + HEX.formatHex(nonce) + HEX.formatHex(sealed);
+            return FORMAT + " " + HEX.formatHex(nonce) + HEX.formatHex(encrypted);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("cannot encrypt the keys", e);
         }
@@ -60,40 +60,40 @@ final class KeySetLine {
     /**
  * Parses the line.
  * @param file used only in error messages
- * @param own the key from the first line
+ * @param master the key from the first line
  */
-    static KeySet read(Path file, String line, DataKey own) {
+    static KeySet read(Path file, String line, DataKey master) {
         try {
-            String[] words = line.split(" ", -1);
-            byte[] all = HEX.parseHex(words[words.length - 1]);
-            if (words.length != 2 || !words[0].equals(FORMAT) || all.length < NONCE_BYTES) {
+            String[] fields = line.split(" ", -1);
+            byte[] all = HEX.parseHex(fields[fields.length - 1]);
+            if (fields.length != 2 || !fields[0].equals(FORMAT) || all.length < NONCE_BYTES) {
                 throw KeyLine.damaged(file);
             }
             byte[] text =
-                    cipher(Cipher.DECRYPT_MODE, own, Arrays.copyOf(all, NONCE_BYTES))
+                    cipher(Cipher.DECRYPT_MODE, master, Arrays.copyOf(all, NONCE_BYTES))
                             .doFinal(all, NONCE_BYTES, all.length - NONCE_BYTES);
-            return parse(new String(text, StandardCharsets.US_ASCII), own);
+            return parse(new String(text, StandardCharsets.US_ASCII), master);
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw KeyLine.damaged(file);
         }
     }
 
-    private static KeySet parse(String text, DataKey own) {
+    private static KeySet parse(String text, DataKey master) {
         List<KeySet.Version> versions = new ArrayList<>();
         Set<String> disabled = new HashSet<>();
         text.lines()
                 .forEach(line -> {
-                    String[] words = line.split(" ", -1);
-                    if (words.length == 4 && words[0].equals("key")) {
+                    String[] fields = line.split(" ", -1);
+                    if (fields.length == 4 && fields[0].equals("key")) {
                         DataKey key =
-                                words[3].equals(FIRST_LINES)
-                                        ? own
-                                        : DataKey.owning(HEX.parseHex(words[3]));
-                        versions.add(KeySet.version(words[1], Long.parseLong(words[2]), key));
-                    } else if (words.length == 2 && words[0].equals("disabled")) {
-                        disabled.add(words[1]);
+                                fields[3].equals(FIRST_LINE_KEY)
+                                        ? master
+                                        : DataKey.owning(HEX.parseHex(fields[3]));
+                        versions.add(KeySet.version(fields[1], Long.parseLong(fields[2]), key));
+                    } else if (fields.length == 2 && fields[0].equals("disabled")) {
+                        disabled.add(fields[1]);
                     } else {
-                        throw new IllegalArgumentException("unexpected line with " + words.length + " fields");
+                        throw new IllegalArgumentException("unexpected line with " + fields.length + " fields");
                     }
                 });
         return new KeySet(versions, disabled);
@@ -108,11 +108,11 @@ final class KeySetLine {
         }
     }
 
-    private static Cipher cipher(int mode, DataKey own, byte[] nonce)
+    private static Cipher cipher(int mode, DataKey master, byte[] nonce)
             throws GeneralSecurityException {
         Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-        cipher.init(mode, own, new GCMParameterSpec(SegmentCipher.TAG_BYTES * 8, nonce));
-        cipher.updateAAD((FORMAT + " " + KeyLine.idOf(own)).getBytes(StandardCharsets.US_ASCII));
+        cipher.init(mode, master, new GCMParameterSpec(SegmentCipher.TAG_BYTES * 8, nonce));
+        cipher.updateAAD((FORMAT + " " + KeyLine.idOf(master)).getBytes(StandardCharsets.US_ASCII));
         return cipher;
     }
 }

@@ -47,7 +47,7 @@ public final class KeyShares {
  */
     public static List<String> split(KeySet keys, int count, int needed) {
         if (needed < 2 || needed > count || count > SHARES_MAX) {
-            throw refused(
+            throw keyError(
                     "%d of %d shares: expected 2 to 255 shares, and a threshold from 2 to the number of shares".formatted(needed, count));
         }
         byte[] text = KeyFile.text(keys, null).getBytes(StandardCharsets.US_ASCII);
@@ -72,14 +72,14 @@ public final class KeyShares {
         SortedMap<Integer, Share> shares = new TreeMap<>();
         lines.stream().map(KeyShares::parse).forEach(share -> shares.put(share.number, share));
         if (shares.isEmpty()) {
-            throw refused("no shares were given");
+            throw keyError("no shares were given");
         }
         Share first = shares.values().iterator().next();
         if (shares.values().stream().anyMatch(share -> !share.set.equals(first.set))) {
-            throw refused("the shares belong to different sets");
+            throw keyError("the shares belong to different sets");
         }
         if (shares.size() < first.needed) {
-            throw refused(
+            throw keyError(
                     "only %d distinct shares were given: %d are needed".formatted(shares.size(), first.needed));
         }
         ShamirSplitSecretShare[] chosen =
@@ -105,28 +105,28 @@ public final class KeyShares {
                     "%s %s %d %d %s"
                             .formatted(
                                     FORMAT, set, needed, number, HEX.formatHex(share.getEncoded()));
-            return line + " " + check(line);
+            return line + " " + checksum(line);
         } catch (IOException e) {
             throw new IllegalStateException(e);
         }
     }
 
     private static Share parse(String line) {
-        String[] words = line.strip().split("\\s+", -1);
-        String before = String.join(" ", Arrays.copyOf(words, words.length - 1));
-        if (words.length != 6
-                || !words[0].equals(FORMAT)
-                || !check(before).equals(words[words.length - 1])) {
-            throw refused("a share is damaged or invalid: it starts with " + words[0]);
+        String[] fields = line.strip().split("\\s+", -1);
+        String payload = String.join(" ", Arrays.copyOf(fields, fields.length - 1));
+        if (fields.length != 6
+                || !fields[0].equals(FORMAT)
+                || !checksum(payload).equals(fields[fields.length - 1])) {
+            throw keyError("a share is damaged or invalid: it starts with " + fields[0]);
         }
         return new Share(
-                words[1],
-                Integer.parseInt(words[2]),
-                Integer.parseInt(words[3]),
-                Bytes.ofHex(words[4]));
+                fields[1],
+                Integer.parseInt(fields[2]),
+                Integer.parseInt(fields[3]),
+                Bytes.ofHex(fields[4]));
     }
 
-    static String check(String line) {
+    static String checksum(String line) {
         try {
             byte[] hash =
                     MessageDigest.getInstance("SHA-256")
@@ -137,7 +137,7 @@ public final class KeyShares {
         }
     }
 
-    private static IngestException refused(String message) {
+    private static IngestException keyError(String message) {
         return new IngestException(IngestException.Kind.KEY, message);
     }
 }

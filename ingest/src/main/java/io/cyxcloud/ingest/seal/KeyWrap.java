@@ -29,7 +29,7 @@ final class KeyWrap {
     /**
  * Generates the nonce prefix for a new data key.
  */
-    static Bytes freshPrefix() {
+    static Bytes randomNoncePrefix() {
         byte[] prefix = new byte[WrappedKey.NONCE_PREFIX_BYTES];
         RANDOM.nextBytes(prefix);
         return Bytes.copyOf(prefix);

@@ -39,8 +39,8 @@ public final class Passphrase implements AutoCloseable {
         }
         byte[] content = Arrays.copyOf(all, length);
         Arrays.fill(all, (byte) 0);
-        if (TransitLock.isOne(content)) {
-            return new Passphrase(TransitLock.parse(file, content).open());
+        if (TransitLock.isTransitLock(content)) {
+            return new Passphrase(TransitLock.parse(file, content).decrypt());
         }
         if (length < BYTES_MIN || length > BYTES_MAX) {
             throw wrongLength(file);

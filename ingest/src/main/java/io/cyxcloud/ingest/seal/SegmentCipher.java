@@ -26,13 +26,13 @@ public final class SegmentCipher {
     private static final int LAST = 1 << 31;
 
     private final DataKey key;
-    private final byte[] associated;
+    private final byte[] associatedData;
     private final byte[] nonce = new byte[NONCE_BYTES];
     private final Cipher cipher;
 
-    public SegmentCipher(DataKey key, Bytes noncePrefix, byte[] associated) {
+    public SegmentCipher(DataKey key, Bytes noncePrefix, byte[] associatedData) {
         this.key = key;
-        this.associated = associated.clone();
+        this.associatedData = associatedData.clone();
         noncePrefix.toBuffer().get(nonce, 0, noncePrefix.size());
         try {
             this.cipher = Cipher.getInstance("AES/GCM/NoPadding");
@@ -56,10 +56,10 @@ public final class SegmentCipher {
     /**
  * Encrypts the remaining bytes of the first buffer into the second, adding {@link #TAG_BYTES} bytes. Each segment number must be encrypted at most once per key.
  */
-    public void seal(long segment, boolean last, ByteBuffer plain, ByteBuffer sealed) {
+    public void encrypt(long segment, boolean last, ByteBuffer plaintext, ByteBuffer ciphertext) {
         try {
-            begin(Cipher.ENCRYPT_MODE, segment, last);
-            cipher.doFinal(plain, sealed);
+            initCipher(Cipher.ENCRYPT_MODE, segment, last);
+            cipher.doFinal(plaintext, ciphertext);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("encryption failed", e);
         }
@@ -69,13 +69,13 @@ public final class SegmentCipher {
  * Decrypts the remaining bytes of the first buffer into the second.
  * @return whether the tag matches; if not, the output must not be used
  */
-    public boolean open(long segment, boolean last, ByteBuffer sealed, ByteBuffer plain) {
-        if (sealed.remaining() < TAG_BYTES) {
+    public boolean decrypt(long segment, boolean last, ByteBuffer ciphertext, ByteBuffer plaintext) {
+        if (ciphertext.remaining() < TAG_BYTES) {
             return false;
         }
         try {
-            begin(Cipher.DECRYPT_MODE, segment, last);
-            cipher.doFinal(sealed, plain);
+            initCipher(Cipher.DECRYPT_MODE, segment, last);
+            cipher.doFinal(ciphertext, plaintext);
             return true;
         } catch (AEADBadTagException e) {
             return false;
@@ -84,12 +84,12 @@ public final class SegmentCipher {
         }
     }
 
-    private void begin(int mode, long segment, boolean last) throws GeneralSecurityException {
+    private void initCipher(int mode, long segment, boolean last) throws GeneralSecurityException {
         if (segment < 0 || segment >= SEGMENT_COUNT_MAX) {
             throw new IllegalArgumentException("segment " + segment + " is not in 0..2^31-1");
         }
         ByteBuffer.wrap(nonce).putInt(NONCE_BYTES - 4, (int) segment | (last ? LAST : 0));
         cipher.init(mode, key, new GCMParameterSpec(TAG_BYTES * 8, nonce));
-        cipher.updateAAD(associated);
+        cipher.updateAAD(associatedData);
     }
 }

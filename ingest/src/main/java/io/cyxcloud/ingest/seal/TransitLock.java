@@ -27,23 +27,23 @@ import java.util.Map;
  * @param ciphertext the ciphertext returned by the engine
  */
 public record TransitLock(URI engine, String key, Path token, String ciphertext) {
-    private static final String MARK = "transit ";
-    private static final int WORDS = 5;
+    private static final String PREFIX = "transit ";
+    private static final int FIELD_COUNT = 5;
     private static final int SECRET_BYTES = 32;
     private static final int OK = 200;
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /**
  * Generates a random passphrase, which is never displayed, and encrypts it with Vault.
  */
-    public static TransitLock draw(URI engine, String key, Path token) throws IOException {
-        byte[] drawn = new byte[SECRET_BYTES];
-        new SecureRandom().nextBytes(drawn);
-        TransitLock asked = new TransitLock(engine, key, token, "");
-        String plaintext = Base64.getEncoder().encodeToString(drawn);
+    public static TransitLock generate(URI engine, String key, Path token) throws IOException {
+        byte[] secret = new byte[SECRET_BYTES];
+        new SecureRandom().nextBytes(secret);
+        TransitLock client = new TransitLock(engine, key, token, "");
+        String plaintext = Base64.getEncoder().encodeToString(secret);
         return new TransitLock(
-                engine, key, token, asked.ask("encrypt", "plaintext", plaintext, "ciphertext"));
+                engine, key, token, client.call("encrypt", "plaintext", plaintext, "ciphertext"));
     }
 
     /**
@@ -56,46 +56,46 @@ public record TransitLock(URI engine, String key, Path token, String ciphertext)
     /**
  * Returns whether the content of a passphrase file is a transit lock.
  */
-    static boolean isOne(byte[] content) {
-        byte[] mark = MARK.getBytes(StandardCharsets.US_ASCII);
-        return content.length > mark.length
-                && Arrays.equals(content, 0, mark.length, mark, 0, mark.length);
+    static boolean isTransitLock(byte[] content) {
+        byte[] prefix = PREFIX.getBytes(StandardCharsets.US_ASCII);
+        return content.length > prefix.length
+                && Arrays.equals(content, 0, prefix.length, prefix, 0, prefix.length);
     }
 
     static TransitLock parse(Path file, byte[] content) {
-        String[] words = new String(content, StandardCharsets.UTF_8).split(" ", -1);
-        if (words.length != WORDS) {
+        String[] fields = new String(content, StandardCharsets.UTF_8).split(" ", -1);
+        if (fields.length != FIELD_COUNT) {
             throw failure(file + ": expected transit ENGINE KEY TOKEN-FILE CIPHERTEXT");
         }
-        return new TransitLock(URI.create(words[1]), words[2], Path.of(words[3]), words[4]);
+        return new TransitLock(URI.create(fields[1]), fields[2], Path.of(fields[3]), fields[4]);
     }
 
     /**
  * Decrypts the passphrase with Vault.
  */
-    byte[] open() throws IOException {
-        String plaintext = ask("decrypt", "ciphertext", ciphertext, "plaintext");
+    byte[] decrypt() throws IOException {
+        String plaintext = call("decrypt", "ciphertext", ciphertext, "plaintext");
         return plaintext.getBytes(StandardCharsets.US_ASCII); // the generated secret in base64
     }
 
-    private String ask(String what, String field, String value, String answerField)
+    private String call(String operation, String field, String value, String responseField)
             throws IOException {
         HttpRequest request =
-                HttpRequest.newBuilder(URI.create(engine + "/" + what + "/" + key))
-                        .timeout(ANSWER_MAX)
+                HttpRequest.newBuilder(URI.create(engine + "/" + operation + "/" + key))
+                        .timeout(RESPONSE_TIMEOUT)
                         .header("x-vault-token", Files.readString(token).strip())
                         .header("content-type", "application/json")
                         .POST(
                                 BodyPublishers.ofByteArray(
                                         JSON.writeValueAsBytes(Map.of(field, value))))
                         .build();
-        try (HttpClient client = HttpClient.newBuilder().connectTimeout(ANSWER_MAX).build()) {
-            HttpResponse<byte[]> answer = client.send(request, BodyHandlers.ofByteArray());
-            JsonNode said = JSON.readTree(answer.body());
-            String found = said.path("data").path(answerField).asText();
-            if (answer.statusCode() != OK || found.isEmpty()) {
+        try (HttpClient client = HttpClient.newBuilder().connectTimeout(RESPONSE_TIMEOUT).build()) {
+            HttpResponse<byte[]> response = client.send(request, BodyHandlers.ofByteArray());
+            JsonNode json = JSON.readTree(response.body());
+            String found = json.path("data").path(responseField).asText();
+            if (response.statusCode() != OK || found.isEmpty()) {
                 throw failure(
-                        "%s failed to %s with key %s: %d %s".formatted(engine, what, key, answer.statusCode(), said.path("errors")));
+                        "%s failed to %s with key %s: %d %s".formatted(engine, operation, key, response.statusCode(), json.path("errors")));
             }
             return found;
         } catch (InterruptedException e) {
@@ -115,6 +115,6 @@ public record TransitLock(URI engine, String key, Path token, String ciphertext)
  */
     @Override
     public String toString() {
-        return MARK + engine + " " + key + " " + token + " " + ciphertext;
+        return PREFIX + engine + " " + key + " " + token + " " + ciphertext;
     }
 }

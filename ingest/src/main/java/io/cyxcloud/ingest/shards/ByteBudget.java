@@ -28,7 +28,7 @@ public final class ByteBudget {
  * Releases all but the given bytes and marks the lease idle, because its stream is stalled. Idle leases may hold at most half of the budget.
  * @throws IngestException {@code OVERLOADED} if idle leases now exceed that limit
  */
-        public void keepIdle(long bytes) {
+        public void shrinkToIdle(long bytes) {
             int kept = Math.min(units(bytes), units.get());
             semaphore.release(units.getAndSet(kept) - kept);
             if (idle.addAndGet(kept - idleUnits.getAndSet(kept)) > unitsTotal / 2) {

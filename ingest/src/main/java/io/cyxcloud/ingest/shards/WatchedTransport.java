@@ -31,43 +31,43 @@ import org.slf4j.LoggerFactory;
 public final class WatchedTransport implements ShardTransport, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchedTransport.class);
 
-    private static final ShardId NOBODYS =
+    private static final ShardId PROBE_SHARD =
             new ShardId(new ChunkId(new StreamId(new UUID(0, 0)), 0), 0);
 
     /**
  * The request and probe state of one node. Guarded by its own monitor.
  */
-    private static final class Watched {
+    private static final class NodeState {
         NodeInfo node;
         int requests;
         boolean failed;
-        long heardNanos = System.nanoTime();
-        @Nullable CompletableFuture<?> question;
+        long lastResponseNanos = System.nanoTime();
+        @Nullable CompletableFuture<?> probe;
 
-        Watched(NodeInfo node) {
+        NodeState(NodeInfo node) {
             this.node = node;
         }
 
-        synchronized void begun(NodeInfo now) {
+        synchronized void requestStarted(NodeInfo now) {
             node = now;
             if (requests++ == 0) {
-                heardNanos = System.nanoTime();
+                lastResponseNanos = System.nanoTime();
             }
         }
 
-        synchronized void ended(boolean answered) {
+        synchronized void requestEnded(boolean responded) {
             requests--;
-            failed = !answered;
-            if (answered) {
-                heardNanos = System.nanoTime();
+            failed = !responded;
+            if (responded) {
+                lastResponseNanos = System.nanoTime();
             }
         }
     }
 
     private final ShardTransport transport;
-    private final Predicate<NodeId> unreached;
-    private final long patienceNanos;
-    private final Map<NodeId, Watched> nodes = new ConcurrentHashMap<>();
+    private final Predicate<NodeId> onUnreachable;
+    private final long timeoutNanos;
+    private final Map<NodeId, NodeState> nodes = new ConcurrentHashMap<>();
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().daemon().name("unreached-nodes").factory());
@@ -75,51 +75,51 @@ public final class WatchedTransport implements ShardTransport, AutoCloseable {
     /**
  * Starts watching nodes.
  * @param transport the delegate; the caller keeps ownership
- * @param unreached called for a node whose probe failed; returns false to stop watching the node
- * @param patience how long a request may stall before a probe is sent, and the timeout of the probe
+ * @param onUnreachable called for a node whose probe failed; returns false to stop watching the node
+ * @param timeout how long a request may stall before a probe is sent, and the timeout of the probe
  */
     public WatchedTransport(
             ShardTransport transport,
-            Predicate<NodeId> unreached,
+            Predicate<NodeId> onUnreachable,
             Duration period,
-            Duration patience) {
+            Duration timeout) {
         this.transport = transport;
-        this.unreached = unreached;
-        this.patienceNanos = patience.toNanos();
+        this.onUnreachable = onUnreachable;
+        this.timeoutNanos = timeout.toNanos();
         var _ =
                 thread.scheduleWithFixedDelay(
-                        this::look, period.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS);
+                        this::checkNodes, period.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     @Override
     public CompletableFuture<Void> put(NodeInfo node, ShardId id, ByteBuf payload, Bytes blake3) {
-        return watched(node, transport.put(node, id, payload, blake3));
+        return track(node, transport.put(node, id, payload, blake3));
     }
 
     @Override
     public CompletableFuture<ByteBuf> get(NodeInfo node, ShardId id, int offset, int lengthBytes) {
-        return watched(node, transport.get(node, id, offset, lengthBytes));
+        return track(node, transport.get(node, id, offset, lengthBytes));
     }
 
     @Override
     public CompletableFuture<ShardStat> stat(NodeInfo node, ShardId id) {
-        return watched(node, transport.stat(node, id));
+        return track(node, transport.stat(node, id));
     }
 
     /**
  * Tracks a request. Returns the same future, so that cancellation still reaches the delegate.
  */
-    private <T> CompletableFuture<T> watched(NodeInfo node, CompletableFuture<T> request) {
-        Watched watched = nodes.computeIfAbsent(node.id(), _ -> new Watched(node));
-        watched.begun(node);
-        var _ = request.whenComplete((_, failure) -> watched.ended(!isSilence(failure)));
+    private <T> CompletableFuture<T> track(NodeInfo node, CompletableFuture<T> request) {
+        NodeState state = nodes.computeIfAbsent(node.id(), _ -> new NodeState(node));
+        state.requestStarted(node);
+        var _ = request.whenComplete((_, failure) -> state.requestEnded(!isUnreachable(failure)));
         return request;
     }
 
     /**
  * Returns whether the node did not respond at all. A node that rejects a request or is busy is reachable.
  */
-    private static boolean isSilence(@Nullable Throwable failure) {
+    private static boolean isUnreachable(@Nullable Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException wrapped ? wrapped.getCause() : failure;
         return cause instanceof TimeoutException
@@ -128,11 +128,11 @@ public final class WatchedTransport implements ShardTransport, AutoCloseable {
                                 || e.failure() == ShardFailure.TIMEOUT));
     }
 
-    private void look() {
+    private void checkNodes() {
         try {
-            nodes.forEach((id, watched) -> {
-                if (wasSilent(watched) && !unreached.test(id)) {
-                    nodes.remove(id, watched);
+            nodes.forEach((id, state) -> {
+                if (lastProbeFailed(state) && !onUnreachable.test(id)) {
+                    nodes.remove(id, state);
                 }
             });
         } catch (RuntimeException e) {
@@ -143,27 +143,27 @@ public final class WatchedTransport implements ShardTransport, AutoCloseable {
     /**
  * Returns whether the last probe has just failed, and sends a new probe if the node is still suspect.
  */
-    private boolean wasSilent(Watched watched) {
-        synchronized (watched) {
-            CompletableFuture<?> question = watched.question;
-            if (question != null && !question.isDone()) {
+    private boolean lastProbeFailed(NodeState state) {
+        synchronized (state) {
+            CompletableFuture<?> probe = state.probe;
+            if (probe != null && !probe.isDone()) {
                 return false;
             }
             boolean silent =
-                    question != null
-                            && question.isCompletedExceptionally()
-                            && isSilence(question.exceptionNow());
-            if (question != null) {
-                watched.failed = silent;
-                watched.question = null;
+                    probe != null
+                            && probe.isCompletedExceptionally()
+                            && isUnreachable(probe.exceptionNow());
+            if (probe != null) {
+                state.failed = silent;
+                state.probe = null;
             }
-            boolean waits =
-                    watched.requests > 0 && System.nanoTime() - watched.heardNanos > patienceNanos;
-            if (watched.failed || waits) {
-                watched.question =
+            boolean overdue =
+                    state.requests > 0 && System.nanoTime() - state.lastResponseNanos > timeoutNanos;
+            if (state.failed || overdue) {
+                state.probe =
                         transport
-                                .stat(watched.node, NOBODYS)
-                                .orTimeout(patienceNanos, TimeUnit.NANOSECONDS);
+                                .stat(state.node, PROBE_SHARD)
+                                .orTimeout(timeoutNanos, TimeUnit.NANOSECONDS);
             }
             return silent;
         }

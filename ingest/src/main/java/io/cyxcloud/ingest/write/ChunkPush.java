@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Encodes one chunk and pushes all of its shards in parallel while appending the placement to the event log. A failed shard is redirected to the next alternate node. One virtual thread runs the push and owns its state. Completions arrive through a queue that holds at most two entries per shard push, plus one. The thread runs past {@link #counts} until the last push has ended, and then releases the stripe.
+ * Encodes one chunk and pushes all of its shards in parallel while appending the placement to the event log. A failed shard is redirected to the next alternate node. One virtual thread runs the push and owns its state. Completions arrive through a queue that holds at most two entries per shard push, plus one. The thread runs past {@link #quorumReached} until the last push has ended, and then releases the stripe.
  */
 final class ChunkPush implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(ChunkPush.class);
@@ -36,10 +36,10 @@ final class ChunkPush implements Runnable {
     /**
  * The result of an asynchronous operation. {@code failure} is null on success.
  */
-    private sealed interface Ended {
-        record Placed(@Nullable Throwable failure) implements Ended {}
+    private sealed interface Completion {
+        record Placed(@Nullable Throwable failure) implements Completion {}
 
-        record Pushed(int index, NodeInfo node, @Nullable Throwable failure) implements Ended {}
+        record Pushed(int index, NodeInfo node, @Nullable Throwable failure) implements Completion {}
     }
 
     private final ChunkId chunk;
@@ -49,13 +49,13 @@ final class ChunkPush implements Runnable {
     private final Stripe stripe;
     private final ShardTransport transport;
     private final DataPathLog log;
-    private final NodesBehind behind;
+    private final LaggingNodes lagging;
     private final Semaphore coders;
 
-    private final BlockingQueue<Ended> ended = new LinkedBlockingQueue<>();
-    private final CompletableFuture<@Nullable Void> counts = new CompletableFuture<>();
+    private final BlockingQueue<Completion> completions = new LinkedBlockingQueue<>();
+    private final CompletableFuture<@Nullable Void> quorumReached = new CompletableFuture<>();
     private final List<NodeInfo> alternates;
-    private final Map<Integer, NodeInfo> places = new HashMap<>();
+    private final Map<Integer, NodeInfo> nodeByShard = new HashMap<>();
     private final int perDatacenterMax;
     private final Map<Integer, NodeInfo> outstanding = new HashMap<>();
     private List<Bytes> hashes = List.of();
@@ -72,7 +72,7 @@ final class ChunkPush implements Runnable {
             ChunkTarget target,
             long leaseEndMs,
             Stripe stripe,
-            WriterParts parts) {
+            WriterDependencies parts) {
         this.chunk = chunk;
         this.storageClass = storageClass;
         this.target = target;
@@ -80,7 +80,7 @@ final class ChunkPush implements Runnable {
         this.stripe = stripe;
         this.transport = parts.transport();
         this.log = parts.log();
-        this.behind = parts.behind();
+        this.lagging = parts.lagging();
         this.coders = parts.coders();
         this.alternates = new ArrayList<>(target.alternates());
         this.perDatacenterMax =
@@ -99,8 +99,8 @@ final class ChunkPush implements Runnable {
     /**
  * Completes when the chunk is durable on its write quorum and its placement is in the event log.
  */
-    CompletableFuture<@Nullable Void> counts() {
-        return counts;
+    CompletableFuture<@Nullable Void> quorumReached() {
+        return quorumReached;
     }
 
     @Override
@@ -110,8 +110,8 @@ final class ChunkPush implements Runnable {
             startAll();
             boolean awaitsPlacement = true;
             while (awaitsPlacement || !outstanding.isEmpty()) {
-                switch (ended.take()) {
-                    case Ended.Placed placement -> {
+                switch (completions.take()) {
+                    case Completion.Placed placement -> {
                         awaitsPlacement = false;
                         Throwable e = placement.failure();
                         placed = e == null;
@@ -119,9 +119,9 @@ final class ChunkPush implements Runnable {
                             fail(e);
                         }
                     }
-                    case Ended.Pushed push -> onPushed(push);
+                    case Completion.Pushed push -> onPushed(push);
                 }
-                settle();
+                checkQuorum();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -130,8 +130,8 @@ final class ChunkPush implements Runnable {
             LOG.error("push of {} failed unexpectedly", chunk, e);
             fail(e);
         } finally {
-            if (counts.isDone()) { // pushes are only still outstanding after an unexpected failure
-                outstanding.values().forEach(node -> behind.free(node.id(), stripeBytes()));
+            if (quorumReached.isDone()) { // pushes are only still outstanding after an unexpected failure
+                outstanding.values().forEach(node -> lagging.free(node.id(), stripeBytes()));
             }
             stripe.close();
         }
@@ -148,7 +148,7 @@ final class ChunkPush implements Runnable {
 
     private void startAll() {
         for (int index = 0; index < target.nodes().size(); index++) {
-            places.put(index, target.nodes().get(index));
+            nodeByShard.put(index, target.nodes().get(index));
         }
         for (int index = 0; index < target.nodes().size(); index++) {
             start(index, target.nodes().get(index), CompletableFuture.completedFuture(null));
@@ -165,15 +165,15 @@ final class ChunkPush implements Runnable {
                         System.currentTimeMillis(),
                         leaseEndMs,
                         storageClass.datacenters());
-        var _ = log.append(placement).whenComplete((done, e) -> ended.add(new Ended.Placed(e)));
-        settle();
+        var _ = log.append(placement).whenComplete((done, e) -> completions.add(new Completion.Placed(e)));
+        checkQuorum();
     }
 
     /**
  * Pushes a shard to the node, or to the next alternate if the node is known not to accept shards.
  */
-    private void start(int index, NodeInfo node, CompletableFuture<?> noted) {
-        if (!takesShards(node)) {
+    private void start(int index, NodeInfo node, CompletableFuture<?> redirectLogged) {
+        if (!acceptsShards(node)) {
             fullCount += node.full() ? 1 : 0;
             redirect(index, node);
             return;
@@ -184,45 +184,45 @@ final class ChunkPush implements Runnable {
                         node, new ShardId(chunk, index), stripe.shard(index), hashes.get(index));
         // A redirected shard counts only after its redirection is in the event log.
         var _ =
-                CompletableFuture.allOf(push, noted)
-                        .whenComplete((done, e) -> ended.add(new Ended.Pushed(index, node, e)));
+                CompletableFuture.allOf(push, redirectLogged)
+                        .whenComplete((done, e) -> completions.add(new Completion.Pushed(index, node, e)));
     }
 
     private void redirect(int index, NodeInfo from) {
-        places.remove(index);
-        alternates.removeIf(node -> !takesShards(node));
+        nodeByShard.remove(index);
+        alternates.removeIf(node -> !acceptsShards(node));
         // Exceeding the datacenter limit is no worse than dropping the shard. Rebalancing moves it later.
         NodeInfo next =
                 alternates.stream()
-                        .filter(this::hasRoomInDatacenter)
+                        .filter(this::isBelowDatacenterLimit)
                         .findFirst()
                         .or(() -> alternates.stream().findFirst())
                         .orElse(null);
         if (next != null) {
             alternates.remove(next);
-            places.put(index, next);
-            var note =
+            nodeByShard.put(index, next);
+            var redirection =
                     new ShardRedirected(
                             new ShardId(chunk, index),
                             from.id(),
                             next.id(),
                             System.currentTimeMillis());
-            start(index, next, log.append(note));
+            start(index, next, log.append(redirection));
         }
     }
 
-    private boolean hasRoomInDatacenter(NodeInfo node) {
+    private boolean isBelowDatacenterLimit(NodeInfo node) {
         String datacenter = node.location().datacenter();
-        return places.values().stream()
+        return nodeByShard.values().stream()
                         .filter(other -> other.location().datacenter().equals(datacenter))
                         .count()
                 < perDatacenterMax;
     }
 
-    private void onPushed(Ended.Pushed push) {
+    private void onPushed(Completion.Pushed push) {
         outstanding.remove(push.index());
-        if (counts.isDone()) {
-            behind.free(push.node().id(), stripeBytes());
+        if (quorumReached.isDone()) {
+            lagging.free(push.node().id(), stripeBytes());
         }
         if (push.failure() == null) {
             storedCount++;
@@ -231,20 +231,20 @@ final class ChunkPush implements Runnable {
                     "{} did not store {}/{}", push.node().id(), chunk, push.index(), push.failure());
             fullCount += isDiskFull(push.failure()) ? 1 : 0;
             redirect(push.index(), push.node());
-            if (counts.isDone() && outstanding.containsKey(push.index())) {
-                behind.hold(outstanding.get(push.index()).id(), stripeBytes());
+            if (quorumReached.isDone() && outstanding.containsKey(push.index())) {
+                lagging.hold(outstanding.get(push.index()).id(), stripeBytes());
             }
         }
     }
 
-    private void settle() {
-        if (counts.isDone()) {
+    private void checkQuorum() {
+        if (quorumReached.isDone()) {
             return;
         }
         int quorum = stripe.scheme().writeQuorum();
         if (storedCount >= quorum && placed) {
-            outstanding.values().forEach(node -> behind.hold(node.id(), stripeBytes()));
-            counts.complete(null);
+            outstanding.values().forEach(node -> lagging.hold(node.id(), stripeBytes()));
+            quorumReached.complete(null);
         } else if (storedCount + outstanding.size() < quorum) {
             fail(
                     storedCount + outstanding.size() + fullCount >= quorum
@@ -260,15 +260,15 @@ final class ChunkPush implements Runnable {
     }
 
     private void fail(Throwable e) {
-        if (!counts.isDone()) {
-            outstanding.values().forEach(node -> behind.hold(node.id(), stripeBytes()));
-            counts.completeExceptionally(
+        if (!quorumReached.isDone()) {
+            outstanding.values().forEach(node -> lagging.hold(node.id(), stripeBytes()));
+            quorumReached.completeExceptionally(
                     e instanceof CompletionException && e.getCause() != null ? e.getCause() : e);
         }
     }
 
-    private boolean takesShards(NodeInfo node) {
-        return node.health().takesShards() && !behind.isBehind(node.id());
+    private boolean acceptsShards(NodeInfo node) {
+        return node.health().acceptsShards() && !lagging.isLagging(node.id());
     }
 
     private long stripeBytes() {

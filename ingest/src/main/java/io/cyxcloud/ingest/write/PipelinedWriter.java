@@ -24,7 +24,7 @@ import io.cyxcloud.ingest.seal.DataKey;
 import io.cyxcloud.ingest.seal.KeyChoice;
 import io.cyxcloud.ingest.seal.KeyProvider;
 import io.cyxcloud.ingest.seal.KeyRing;
-import io.cyxcloud.ingest.seal.LabelSealer;
+import io.cyxcloud.ingest.seal.LabelCipher;
 import io.cyxcloud.ingest.seal.SegmentCipher;
 import io.cyxcloud.ingest.shards.DataPathLog;
 import io.cyxcloud.ingest.shards.ShardTransport;
@@ -46,7 +46,7 @@ public final class PipelinedWriter implements StreamWriter {
     /**
  * One node may hold an eighth of the memory budget, so two hung nodes leave three quarters free.
  */
-    private static final int BEHIND_SHARE = 8;
+    private static final int LAGGING_BUDGET_DIVISOR = 8;
 
     private final IngestConfig config;
     private final ChunkDirectory directory;
@@ -54,13 +54,13 @@ public final class PipelinedWriter implements StreamWriter {
     private final KeyProvider keys;
     private final @Nullable StreamOrigin origin;
     private final Workspace workspace;
-    private final WriterParts parts;
+    private final WriterDependencies parts;
 
     /**
  * The parameters for writing one stream.
  * @param label the encrypted label; empty if there is none
  */
-    private record Cut(
+    private record WritePlan(
             StreamId stream,
             StorageClass storageClass,
             ChunkSizes sizes,
@@ -81,10 +81,10 @@ public final class PipelinedWriter implements StreamWriter {
                 ring,
                 null,
                 workspace,
-                new WriterParts(
+                new WriterDependencies(
                         transport,
                         log,
-                        new NodesBehind(config.bytesInFlightMax() / BEHIND_SHARE),
+                        new LaggingNodes(config.bytesInFlightMax() / LAGGING_BUDGET_DIVISOR),
                         new Semaphore(config.coresMax(), true)));
     }
 
@@ -95,7 +95,7 @@ public final class PipelinedWriter implements StreamWriter {
             KeyProvider keys,
             @Nullable StreamOrigin origin,
             Workspace workspace,
-            WriterParts parts) {
+            WriterDependencies parts) {
         this.config = config;
         this.directory = directory;
         this.ring = ring;
@@ -112,7 +112,7 @@ public final class PipelinedWriter implements StreamWriter {
     }
 
     @Override
-    public StreamWriter writing(StreamOrigin next) {
+    public StreamWriter withOrigin(StreamOrigin next) {
         return new PipelinedWriter(config, directory, ring, keys, next, workspace, parts);
     }
 
@@ -126,13 +126,13 @@ public final class PipelinedWriter implements StreamWriter {
                 lengthBytes == UNKNOWN_LENGTH
                         ? config.chunks().ofUnknownLength()
                         : config.chunks().ofLength(lengthBytes);
-        try (DataKey key = DataKey.fresh()) {
+        try (DataKey key = DataKey.generate()) {
             WrappedKey wrapped = keys.wrap(key);
             SegmentFeed feed = new SegmentFeed(body, lengthBytes);
             SegmentCipher cipher = SegmentCipher.ofStream(key, wrapped.noncePrefix(), stream);
             Bytes label = label(stream, storageClass, wrapped, sizes);
-            Cut cut = new Cut(stream, storageClass, sizes, leaseEndMs, label);
-            int chunkCount = pushAll(cut, feed, cipher);
+            WritePlan plan = new WritePlan(stream, storageClass, sizes, leaseEndMs, label);
+            int chunkCount = pushAll(plan, feed, cipher);
             return new StreamManifest(
                     stream,
                     chunkCount == 0 ? 0 : sizes.firstBytes(),
@@ -169,18 +169,18 @@ public final class PipelinedWriter implements StreamWriter {
                         sizes.firstBytes(),
                         sizes.largestBytes(),
                         System.currentTimeMillis());
-        return Bytes.copyOf(new LabelSealer(ring).seal(stream, label));
+        return Bytes.copyOf(new LabelCipher(ring).encrypt(stream, label));
     }
 
     /**
  * Pushes all chunks and returns their number once each has reached its quorum.
  */
-    private int pushAll(Cut cut, SegmentFeed feed, SegmentCipher cipher) throws IOException {
-        ChunkSizes sizes = cut.sizes();
-        RedundancyScheme scheme = cut.storageClass().scheme();
-        int tailBytes = LabelFooter.tailBytes(cut.label());
+    private int pushAll(WritePlan plan, SegmentFeed feed, SegmentCipher cipher) throws IOException {
+        ChunkSizes sizes = plan.sizes();
+        RedundancyScheme scheme = plan.storageClass().scheme();
+        int tailBytes = LabelFooter.tailBytes(plan.label());
         ArrayDeque<ChunkPush> pushes = new ArrayDeque<>();
-        ByteBuffer sealed =
+        ByteBuffer encrypted =
                 ByteBuffer.allocate(
                         Math.min(sizes.firstBytes(), ChunkPlan.SEGMENT_BYTES)
                                 + ChunkGeometry.TAG_BYTES);
@@ -188,7 +188,7 @@ public final class PipelinedWriter implements StreamWriter {
         long segment = 0;
         while (!feed.ended()) {
             if (pushes.size() == config.chunksInFlightMax()) {
-                await(pushes.removeFirst().counts());
+                await(pushes.removeFirst().quorumReached());
             }
             int chunkSizeBytes = sizes.sizeBytes(chunkCount);
             Stripe stripe =
@@ -199,17 +199,17 @@ public final class PipelinedWriter implements StreamWriter {
                 feed.whenPaused(stripe::pause);
                 while (stripe.plainBytes() < chunkSizeBytes && !feed.ended()) {
                     ByteBuffer plain = feed.next();
-                    cipher.seal(segment++, feed.ended(), plain, sealed.clear());
-                    stripe.append(sealed.array(), sealed.position());
+                    cipher.encrypt(segment++, feed.ended(), plain, encrypted.clear());
+                    stripe.append(encrypted.array(), encrypted.position());
                 }
-                stripe.end(cut.label(), feed.ended());
-                ChunkId chunk = new ChunkId(cut.stream(), chunkCount++);
+                stripe.end(plan.label(), feed.ended());
+                ChunkId chunk = new ChunkId(plan.stream(), chunkCount++);
                 push =
                         new ChunkPush(
                                 chunk,
-                                cut.storageClass(),
-                                directory.choose(chunk, cut.storageClass()),
-                                cut.leaseEndMs(),
+                                plan.storageClass(),
+                                directory.choose(chunk, plan.storageClass()),
+                                plan.leaseEndMs(),
                                 stripe,
                                 parts);
             } catch (Throwable e) {
@@ -220,15 +220,15 @@ public final class PipelinedWriter implements StreamWriter {
             var _ = Thread.ofVirtual().name("push-" + push.chunk()).start(push);
         }
         while (!pushes.isEmpty()) {
-            await(pushes.removeFirst().counts());
+            await(pushes.removeFirst().quorumReached());
         }
         return chunkCount;
     }
 
-    private static void await(CompletableFuture<@Nullable Void> counts)
+    private static void await(CompletableFuture<@Nullable Void> quorumReached)
             throws InterruptedIOException {
         try {
-            counts.get();
+            quorumReached.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while pushing shards");

@@ -63,10 +63,10 @@ final class SegmentFeed {
     }
 
     /**
- * See {@link BodySource#whenPaused}.
+ * See {@link BodySource#onStall}.
  */
     void whenPaused(Runnable paused) {
-        body.whenPaused(paused);
+        body.onStall(paused);
     }
 
     long readBytes() {

@@ -7,7 +7,7 @@ import io.cyxcloud.ingest.core.LabelFooter;
 import io.cyxcloud.ingest.core.rs.ErasureCode;
 import io.cyxcloud.ingest.shards.ByteBudget;
 import io.cyxcloud.ingest.shards.Workspace;
-import io.cyxcloud.shardstore.hash.EqualInputs;
+import io.cyxcloud.shardstore.hash.Blake3Batch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.InterruptedIOException;
@@ -77,11 +77,11 @@ final class Stripe implements AutoCloseable {
     /**
  * Appends an encrypted segment. Every segment except the last must be full-sized.
  */
-    void append(byte[] sealed, int length) throws InterruptedIOException {
+    void append(byte[] encrypted, int length) throws InterruptedIOException {
         if (length > content.writableBytes()) {
             resume();
         }
-        content.writeBytes(sealed, 0, length);
+        content.writeBytes(encrypted, 0, length);
         plainBytes += length - ChunkGeometry.TAG_BYTES;
     }
 
@@ -93,7 +93,7 @@ final class Stripe implements AutoCloseable {
         int used = content.writerIndex();
         if (filling && used < content.capacity() && workspace.budget().isScarce()) {
             moveTo(Unpooled.buffer(used, used));
-            lease.keepIdle(used);
+            lease.shrinkToIdle(used);
         }
     }
 
@@ -101,9 +101,9 @@ final class Stripe implements AutoCloseable {
  * Blocks until the full capacity is reserved again. This cannot deadlock: idle leases hold at most half of the budget, and active streams eventually release the rest.
  */
     private void resume() throws InterruptedIOException {
-        ByteBudget.Lease whole = workspace.budget().acquire(capacity);
+        ByteBudget.Lease fullLease = workspace.budget().acquire(capacity);
         try (ByteBudget.Lease _ = lease) {
-            lease = whole;
+            lease = fullLease;
             moveTo(workspace.buffer(capacity));
         }
     }
@@ -155,7 +155,7 @@ final class Stripe implements AutoCloseable {
  */
     List<Bytes> encode() {
         ChunkGeometry geometry = geometry();
-        assert content.writerIndex() == geometry.sealedBytes();
+        assert content.writerIndex() == geometry.encryptedBytes();
         shardBytes = geometry.shardBytes();
         content.writeZero(shardBytes * scheme.dataShards() - geometry.chunkBytes());
         content.writeBytes(tail);
@@ -165,7 +165,7 @@ final class Stripe implements AutoCloseable {
         for (int i = 0; i < shards.length; i++) {
             shards[i] = all.asSlice((long) i * shardBytes, shardBytes);
         }
-        EqualInputs hashes = new EqualInputs(List.of(shards));
+        Blake3Batch hashes = new Blake3Batch(List.of(shards));
         for (long from = 0; from < shardBytes; from += BAND_BYTES) {
             long bytes = Math.min(BAND_BYTES, shardBytes - from);
             code.encode(

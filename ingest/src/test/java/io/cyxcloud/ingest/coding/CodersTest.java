@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  */
 class CodersTest {
     @Test
-    void wideNeedsAProcessorThatShuffles64Bytes() {
+    void wideCoderRequires64ByteShuffle() {
         assertThat(names(Coders.find(flags("avx2 avx512f avx512bw avx512_vnni"))))
                 .doesNotContain("wide");
         assertThat(names(Coders.find(new CpuFlags(Set.of())))).doesNotContain("wide");
@@ -26,7 +26,7 @@ class CodersTest {
     }
 
     @Test
-    void thereIsAlwaysOneAndItCanBeNamed() {
+    void coderIsAlwaysAvailableAndSelectableByName() {
         List<Coder> available = Coders.available();
         assertThat(names(available)).contains("narrow", "scalar").doesNotHaveDuplicates();
         assertThat(Coders.choose(available, "auto")).isSameAs(available.getFirst());
@@ -38,7 +38,7 @@ class CodersTest {
     }
 
     @Test
-    void isalIsUsedWhereItIsInstalled() {
+    void usesIsalWhenInstalled() {
         boolean installed =
                 List.of("/usr/lib/x86_64-linux-gnu", "/usr/lib/aarch64-linux-gnu", "/usr/lib64")
                         .stream()

@@ -19,27 +19,27 @@ class ChunkGeometryTest {
     /**
  * Computes the encrypted range naively, segment by segment.
  */
-    private static int[] sealedRange(int plainBytes, int from, int to) {
-        int sealed = 0;
+    private static int[] encryptedRange(int plainBytes, int from, int to) {
+        int encrypted = 0;
         int first = -1;
         int end = -1;
         for (int start = 0; start < plainBytes; start += S) {
             int stop = Math.min(start + S, plainBytes);
-            int sealedStop = sealed + (stop - start) + ChunkGeometry.TAG_BYTES;
+            int encryptedStop = encrypted + (stop - start) + ChunkGeometry.TAG_BYTES;
             boolean touched = from < stop && to > start;
             if (touched && first < 0) {
-                first = sealed;
+                first = encrypted;
             }
             if (touched) {
-                end = sealedStop;
+                end = encryptedStop;
             }
-            sealed = sealedStop;
+            encrypted = encryptedStop;
         }
-        return new int[] {first, end, sealed};
+        return new int[] {first, end, encrypted};
     }
 
     @Test
-    void everyRangeBetweenInterestingBytesHasItsShardBytesInOrder() {
+    void mapsBoundaryRangesToOrderedShardRanges() {
         for (int size : SIZES) {
             TreeSet<Integer> cuts = new TreeSet<>(List.of(0, size));
             for (int cut :
@@ -60,8 +60,8 @@ class ChunkGeometryTest {
     }
 
     private static void check(ChunkGeometry geometry, int from, int to) {
-        int[] expected = sealedRange(geometry.plainBytes(), from, to);
-        assertThat(geometry.sealedBytes()).isEqualTo(expected[2]);
+        int[] expected = encryptedRange(geometry.plainBytes(), from, to);
+        assertThat(geometry.encryptedBytes()).isEqualTo(expected[2]);
         assertThat(geometry.shardBytes() * geometry.dataShards())
                 .isGreaterThanOrEqualTo(expected[2])
                 .isLessThan(expected[2] + geometry.dataShards());
@@ -86,13 +86,13 @@ class ChunkGeometryTest {
                 .containsExactly(
                         new ShardRange(
                                 0,
-                                ChunkGeometry.SEALED_SEGMENT_BYTES,
-                                ChunkGeometry.SEALED_SEGMENT_BYTES));
+                                ChunkGeometry.ENCRYPTED_SEGMENT_BYTES,
+                                ChunkGeometry.ENCRYPTED_SEGMENT_BYTES));
         assertThat(geometry.shardRanges(0, 4 << 20)).hasSize(10);
     }
 
     @Test
-    void refusesRangesOutsideTheChunk() {
+    void rejectsRangesOutsideTheChunk() {
         ChunkGeometry geometry = new ChunkGeometry(10, 2);
         assertThatThrownBy(() -> geometry.shardRanges(0, 11))
                 .isInstanceOf(IndexOutOfBoundsException.class);
@@ -101,7 +101,7 @@ class ChunkGeometryTest {
     }
 
     @Test
-    void slicesCoverAnyRangeOfAnyStreamsOnce() {
+    void slicesCoverEveryRangeExactlyOnce() {
         List<ChunkPlan> streams =
                 List.of(
                         ChunkPlan.of(0, 4 * S),
@@ -157,7 +157,7 @@ class ChunkGeometryTest {
         assertThat(plan.segmentCount()).isEqualTo(10);
         assertThat(ChunkPlan.of(0, 4 * S).chunkCount()).isZero();
         assertThat(ChunkPlan.of(7, 4 * S).sizes().firstBytes()).isEqualTo(7);
-        assertThatThrownBy(() -> new ChunkPlan(ChunkSizes.alike(S + 1), 2 * S))
+        assertThatThrownBy(() -> new ChunkPlan(ChunkSizes.uniform(S + 1), 2 * S))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 }

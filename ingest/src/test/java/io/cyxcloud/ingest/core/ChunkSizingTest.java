@@ -32,7 +32,7 @@ class ChunkSizingTest {
         "10000, 50, 5242880, 65536", // 10 chunks of 512 MiB, capped at the maximum
         "1, 1, 1048576, 1088" // a million x bdp: 1000 chunks of 1048.6 KiB: 17 segments
     })
-    void worksOutTheChunkOfALength(long megabytes, int ms, long lengthKib, long chunkKib) {
+    void computesChunkSizeForKnownLength(long megabytes, int ms, long lengthKib, long chunkKib) {
         var sizing =
                 new ChunkSizing.BandwidthDelay(
                         megabytes * 1_000_000,
@@ -41,11 +41,11 @@ class ChunkSizingTest {
                         ChunkPlan.CHUNK_SIZE_BYTES_MAX,
                         4 << 20);
         assertThat(sizing.ofLength(lengthKib * KIB))
-                .isEqualTo(ChunkSizes.alike((int) (chunkKib * KIB)));
+                .isEqualTo(ChunkSizes.uniform((int) (chunkKib * KIB)));
     }
 
     @Test
-    void anUnknownLengthBeginsWith4MibAndDoublesEvery64Chunks() {
+    void unknownLengthStartsAt4MibAndDoublesEvery64Chunks() {
         var sizing =
                 new ChunkSizing.BandwidthDelay(
                         1_000_000_000,
@@ -73,7 +73,7 @@ class ChunkSizingTest {
         var sizing = new ChunkSizing.BandwidthDelay(1_000_000_000, 4, 1 << 20, 48 << 20, 4 << 20);
         assertThat(sizing.ofUnknownLength()).isEqualTo(new ChunkSizes(4 << 20, 32 << 20));
         var small = new ChunkSizing.BandwidthDelay(1_000_000_000, 4, 1 << 20, 2 << 20, 4 << 20);
-        assertThat(small.ofUnknownLength()).isEqualTo(ChunkSizes.alike(2 << 20));
+        assertThat(small.ofUnknownLength()).isEqualTo(ChunkSizes.uniform(2 << 20));
     }
 
     @Test
@@ -95,7 +95,7 @@ class ChunkSizingTest {
     }
 
     @Test
-    void refusesWhatIsNoChunk() {
+    void rejectsInvalidChunkSizes() {
         assertThatThrownBy(() -> new ChunkSizing.Fixed(100_000))
                 .hasMessageContaining("multiple of 65536 from 262144 to 67108864");
         assertThatThrownBy(() ->

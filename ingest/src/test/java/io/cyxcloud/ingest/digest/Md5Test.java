@@ -28,7 +28,7 @@ class Md5Test {
     }
 
     @Test
-    void oneMessageAlone() {
+    void hashesSingleMessage() {
         for (int length : new int[] {0, 1, 55, 56, 63, 64, 65, 127, 128, 129, 32_768, 1_000_003}) {
             assertThat(hash(group, message(random, length), random))
                     .as("%d bytes, seed %d", length, seed)
@@ -40,14 +40,14 @@ class Md5Test {
  * Interleaves messages on one thread, so that the seed determines the order of all steps.
  */
     @Test
-    void anyInterleavingGivesTheJdksDigests() {
+    void anyInterleavingMatchesJdkDigests() {
         for (int round = 0; round < 10; round++) {
-            List<Turn> turns = new ArrayList<>();
+            List<InterleavedMessage> turns = new ArrayList<>();
             for (int i = 1 + random.nextInt(24); i > 0; i--) {
-                turns.add(new Turn(message(random, random.nextInt(300_000))));
+                turns.add(new InterleavedMessage(message(random, random.nextInt(300_000))));
             }
             while (!turns.isEmpty()) {
-                Turn turn = turns.get(random.nextInt(turns.size()));
+                InterleavedMessage turn = turns.get(random.nextInt(turns.size()));
                 if (random.nextInt(200) == 0) {
                     turns.remove(turn); // abandoned
                 } else if (turn.at < turn.message.length) {
@@ -61,7 +61,7 @@ class Md5Test {
     }
 
     @Test
-    void manyThreads() throws ExecutionException, InterruptedException, TimeoutException {
+    void hashesConcurrentMessages() throws ExecutionException, InterruptedException, TimeoutException {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<Boolean>> all = new ArrayList<>();
             for (int i = 0; i < 40; i++) {
@@ -70,7 +70,7 @@ class Md5Test {
                         threads.submit(() -> {
                             byte[] message = message(own, own.nextInt(2 << 20));
                             return own.nextInt(8) == 0
-                                    ? giveUp(message)
+                                    ? abandon(message)
                                     : hash(group, message, own);
                         }));
             }
@@ -81,16 +81,16 @@ class Md5Test {
     }
 
     @Test
-    void withoutLanesNobodyWaits() {
+    void doesNotBatchWithSingleLane() {
         Md5Group alone = new Md5Group(1);
         for (int i = 0; i < 20; i++) {
-            alone.note(i + 1);
+            alone.recordActivity(i + 1);
         }
-        assertThat(alone.crowded()).isFalse();
+        assertThat(alone.shouldBatch()).isFalse();
         assertThat(hash(alone, message(random, 200_000), random)).isTrue();
     }
 
-    private boolean giveUp(byte[] message) {
+    private boolean abandon(byte[] message) {
         Md5 md5 = group.open();
         md5.update(ByteBuffer.wrap(message));
         return true;
@@ -137,12 +137,12 @@ class Md5Test {
         }
     }
 
-    private final class Turn {
+    private final class InterleavedMessage {
         final byte[] message;
         final Md5 md5 = group.open();
         int at;
 
-        Turn(byte[] message) {
+        InterleavedMessage(byte[] message) {
             this.message = message;
         }
 

@@ -3,7 +3,7 @@ package io.cyxcloud.ingest.seal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cyxcloud.events.object.Encryption.ByClientKey;
+import io.cyxcloud.events.object.Encryption.CustomerKeyEncryption;
 import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.ingest.IngestException;
 import java.util.Arrays;
@@ -17,8 +17,8 @@ class ClientKeyTest {
     }
 
     @Test
-    void whatOneKeyWrapsNoOtherOpens() {
-        try (DataKey data = DataKey.fresh()) {
+    void onlyWrappingKeyCanUnwrap() {
+        try (DataKey data = DataKey.generate()) {
             WrappedKey wrapped = key(1).wrap(data);
             try (DataKey again = key(1).unwrap(wrapped)) {
                 assertThat(again.getEncoded()).isEqualTo(data.getEncoded());
@@ -29,11 +29,11 @@ class ClientKeyTest {
     }
 
     @Test
-    void aMarkTellsTheKeyFromOthersAndNothingOfIt() {
-        ByClientKey mark = key(1).mark();
-        assertThat(key(1).made(mark)).isTrue();
-        assertThat(key(2).made(mark)).isFalse();
-        assertThat(key(1).mark()).isNotEqualTo(mark);
+    void fingerprintIdentifiesKeyWithoutRevealingIt() {
+        CustomerKeyEncryption fingerprint = key(1).fingerprint();
+        assertThat(key(1).matches(fingerprint)).isTrue();
+        assertThat(key(2).matches(fingerprint)).isFalse();
+        assertThat(key(1).fingerprint()).isNotEqualTo(fingerprint);
         assertThat(key(1)).hasToString("ClientKey");
     }
 }

@@ -21,17 +21,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class FileKeyProviderTest {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     private Path file() {
-        return folder.resolve("kek");
+        return directory.resolve("kek");
     }
 
     @Test
-    void wrapsAndUnwrapsAlsoAfterARestart() throws IOException {
+    void unwrapsAfterRestart() throws IOException {
         WrappedKey wrapped;
         byte[] content;
-        try (DataKey key = DataKey.fresh()) {
+        try (DataKey key = DataKey.generate()) {
             content = key.getEncoded();
             wrapped = FileKeyProvider.open(file()).wrap(key);
         }
@@ -40,18 +40,18 @@ class FileKeyProviderTest {
         }
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file())))
                 .isEqualTo("rw-------");
-        try (Stream<Path> left = Files.list(folder)) {
-            assertThat(left).containsExactly(file());
+        try (Stream<Path> files = Files.list(directory)) {
+            assertThat(files).containsExactly(file());
         }
     }
 
     @Test
-    void whoeverMakesItAtOnceHasTheSameKey() throws Exception {
+    void concurrentCreatorsGetSameKey() throws Exception {
         try (var threads = Executors.newFixedThreadPool(8)) {
             Callable<FileKeyProvider> open = () -> FileKeyProvider.open(file());
             List<Future<FileKeyProvider>> all =
                     threads.invokeAll(java.util.Collections.nCopies(8, open));
-            WrappedKey wrapped = all.getFirst().get().wrap(DataKey.fresh());
+            WrappedKey wrapped = all.getFirst().get().wrap(DataKey.generate());
             for (Future<FileKeyProvider> one : all) {
                 one.get().unwrap(wrapped).close();
             }
@@ -59,7 +59,7 @@ class FileKeyProviderTest {
     }
 
     @Test
-    void refusesFilesThatOthersMayReadOrThatAreDamaged() throws IOException {
+    void rejectsGroupReadableAndDamagedFiles() throws IOException {
         FileKeyProvider.open(file());
         Files.setPosixFilePermissions(file(), PosixFilePermissions.fromString("rw-r-----"));
         assertThatThrownBy(() -> FileKeyProvider.open(file()))
@@ -75,10 +75,10 @@ class FileKeyProviderTest {
     }
 
     @Test
-    void refusesKeysOfAnotherFileAndDamagedOnes() throws IOException {
+    void rejectsForeignAndDamagedWrappedKeys() throws IOException {
         FileKeyProvider one = FileKeyProvider.open(file());
-        FileKeyProvider two = FileKeyProvider.open(folder.resolve("other"));
-        WrappedKey wrapped = one.wrap(DataKey.fresh());
+        FileKeyProvider two = FileKeyProvider.open(directory.resolve("other"));
+        WrappedKey wrapped = one.wrap(DataKey.generate());
         assertThatThrownBy(() -> two.unwrap(wrapped)).isInstanceOf(IngestException.class);
         byte[] damaged = wrapped.wrapped().toArray();
         damaged[20] ^= 1;
@@ -87,24 +87,24 @@ class FileKeyProviderTest {
     }
 
     @Test
-    void aClosedKeyGivesNothing() {
-        DataKey key = DataKey.fresh();
+    void closedKeyCannotBeRead() {
+        DataKey key = DataKey.generate();
         key.close();
         assertThatThrownBy(key::getEncoded).isInstanceOf(IllegalStateException.class);
     }
 
     @Test
-    void inlineBodiesComeBackAndShowDamage() throws IOException {
+    void inlineBodiesRoundTripAndDetectDamage() throws IOException {
         InlineBodies bodies = new InlineBodies(FileKeyProvider.open(file()));
         for (int size : new int[] {0, 1, 16 << 10, 64 << 10}) {
             byte[] body = new byte[size];
             java.util.Arrays.fill(body, (byte) size);
-            ObjectBody.Inline sealed = bodies.seal(body);
-            assertThat(bodies.open(sealed)).isEqualTo(body);
-            byte[] damaged = sealed.sealed().toArray();
+            ObjectBody.Inline encrypted = bodies.encrypt(body);
+            assertThat(bodies.decrypt(encrypted)).isEqualTo(body);
+            byte[] damaged = encrypted.ciphertext().toArray();
             damaged[damaged.length / 2] ^= 1;
-            var bad = new ObjectBody.Inline(sealed.key(), Bytes.copyOf(damaged), size);
-            assertThatThrownBy(() -> bodies.open(bad)).isInstanceOf(IngestException.class);
+            var bad = new ObjectBody.Inline(encrypted.key(), Bytes.copyOf(damaged), size);
+            assertThatThrownBy(() -> bodies.decrypt(bad)).isInstanceOf(IngestException.class);
         }
     }
 }

@@ -15,16 +15,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class KeyFileTest {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private Path file;
 
     @BeforeEach
-    void name() {
-        file = folder.resolve("kek");
+    void setUp() {
+        file = directory.resolve("kek");
     }
 
     private Path passphraseFile(String text) throws IOException {
-        Path path = folder.resolve("passphrase-" + text.strip().hashCode());
+        Path path = directory.resolve("passphrase-" + text.strip().hashCode());
         Files.writeString(path, text);
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
         return path;
@@ -34,7 +34,7 @@ class KeyFileTest {
         return Passphrase.read(passphraseFile(text));
     }
 
-    private static void refused(ThrowingCallable call, String message) {
+    private static void assertRejected(ThrowingCallable call, String message) {
         assertThatThrownBy(call)
                 .isInstanceOfSatisfying(
                         IngestException.class,
@@ -43,10 +43,10 @@ class KeyFileTest {
     }
 
     @Test
-    void aLockedFileOpensWithItsPassphraseOnly() throws IOException {
+    void lockedFileRequiresItsPassphrase() throws IOException {
         WrappedKey wrapped;
         byte[] content;
-        try (DataKey key = DataKey.fresh()) {
+        try (DataKey key = DataKey.generate()) {
             content = key.getEncoded();
             wrapped =
                     FileKeyProvider.open(file, passphraseFile("correct horse battery\n")).wrap(key);
@@ -56,35 +56,35 @@ class KeyFileTest {
         try (DataKey key = FileKeyProvider.open(file, again).unwrap(wrapped)) {
             assertThat(key.getEncoded()).isEqualTo(content);
         }
-        refused(
+        assertRejected(
                 () -> FileKeyProvider.open(file, passphraseFile("another passphrase")),
                 "wrong passphrase for");
-        refused(() -> FileKeyProvider.open(file), "is locked");
+        assertRejected(() -> FileKeyProvider.open(file), "is locked");
     }
 
     @Test
-    void theKeyStaysTheSameWhenItIsLockedRelockedAndUnlocked() throws IOException {
+    void keySurvivesLockRelockAndUnlock() throws IOException {
         FileKeyProvider before = FileKeyProvider.open(file);
-        WrappedKey wrapped = before.wrap(DataKey.fresh());
+        WrappedKey wrapped = before.wrap(DataKey.generate());
         KeyFile.lock(file, null, passphrase("the first passphrase"));
-        refused(() -> KeyFile.lock(file, null, passphrase("the second one")), "is locked");
+        assertRejected(() -> KeyFile.lock(file, null, passphrase("the second one")), "is locked");
         KeyFile.lock(file, passphrase("the first passphrase"), passphrase("the second one"));
         FileKeyProvider.open(file, passphraseFile("the second one")).unwrap(wrapped).close();
         KeyFile.unlock(file, passphrase("the second one"));
         FileKeyProvider.open(file).unwrap(wrapped).close();
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
-        refused(
+        assertRejected(
                 () -> FileKeyProvider.open(file, passphraseFile("the second one")),
                 "is not locked");
     }
 
     @Test
-    void everyChangeOfALockedFileIsSeen() throws IOException {
+    void detectsTamperingWithAnyField() throws IOException {
         FileKeyProvider.open(file, passphraseFile("correct horse battery"));
-        String[] words = Files.readString(file).strip().split(" ");
-        for (int i = 0; i < words.length; i++) {
-            String[] changed = words.clone();
+        String[] fields = Files.readString(file).strip().split(" ");
+        for (int i = 0; i < fields.length; i++) {
+            String[] changed = fields.clone();
             char last = changed[i].charAt(changed[i].length() - 1);
             changed[i] =
                     changed[i].substring(0, changed[i].length() - 1) + (last == '1' ? '2' : '1');
@@ -94,8 +94,8 @@ class KeyFileTest {
                     .as("field " + i)
                     .isInstanceOf(IngestException.class);
         }
-        Files.writeString(file, String.join(" ", words).replace("m=65536", "m=9999999"));
-        refused(
+        Files.writeString(file, String.join(" ", fields).replace("m=65536", "m=9999999"));
+        assertRejected(
                 () -> FileKeyProvider.open(file, passphraseFile("correct horse battery")),
                 "is not a key file");
     }
@@ -104,7 +104,7 @@ class KeyFileTest {
  * The file was generated with Python's Argon2id, HKDF and AES-GCM.
  */
     @Test
-    void aFileMadeByOthersOpens() throws IOException {
+    void readsFileFromIndependentImplementation() throws IOException {
         Files.writeString(
                 file,
                 "cyx-kek-2 file-a3a295a1d59e9304 argon2id m=64,t=1,p=1 "
@@ -113,17 +113,17 @@ class KeyFileTest {
                         + "cc68dca33b6bc6c25d22a00f17bf83db\n");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         try (Passphrase passphrase = passphrase("correct horse battery")) {
-            DataKey key = KeyFile.read(file, passphrase).newestOwn().key();
+            DataKey key = KeyFile.read(file, passphrase).newestMaster().key();
             assertThat(key.getEncoded()).containsOnly(7).hasSize(DataKey.KEY_BYTES);
         }
     }
 
     @Test
-    void passphrasesThatAreShortLongOrReadableByOthersAreRefused() throws IOException {
-        refused(() -> passphrase("short\n"), "12 to 1024 bytes");
-        refused(() -> passphrase("x".repeat(1025)), "12 to 1024 bytes");
+    void rejectsShortLongAndWorldReadablePassphrases() throws IOException {
+        assertRejected(() -> passphrase("short\n"), "12 to 1024 bytes");
+        assertRejected(() -> passphrase("x".repeat(1025)), "12 to 1024 bytes");
         Path open = passphraseFile("correct horse battery");
         Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rw-r--r--"));
-        refused(() -> Passphrase.read(open), "mode 600");
+        assertRejected(() -> Passphrase.read(open), "mode 600");
     }
 }

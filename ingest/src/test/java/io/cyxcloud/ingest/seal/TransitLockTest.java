@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TransitLockTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private final Map<String, String> plaintexts = new ConcurrentHashMap<>();
     private HttpServer vault;
     private URI engine;
@@ -38,10 +38,10 @@ class TransitLockTest {
     @BeforeEach
     void start() throws IOException {
         vault = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        vault.createContext("/v1/transit/", this::answer);
+        vault.createContext("/v1/transit/", this::respond);
         vault.start();
         engine = URI.create("http://127.0.0.1:" + vault.getAddress().getPort() + "/v1/transit");
-        token = Files.writeString(folder.resolve("token"), "s.good\n");
+        token = Files.writeString(directory.resolve("token"), "s.good\n");
     }
 
     @AfterEach
@@ -49,23 +49,23 @@ class TransitLockTest {
         vault.stop(0);
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
-        JsonNode asked = JSON.readTree(exchange.getRequestBody());
+    private void respond(HttpExchange exchange) throws IOException {
+        JsonNode request = JSON.readTree(exchange.getRequestBody());
         boolean allowed = "s.good".equals(exchange.getRequestHeaders().getFirst("X-Vault-Token"));
-        Object answer =
+        Object response =
                 !allowed
                         ? Map.of("errors", new String[] {"permission denied"})
                         : switch (exchange.getRequestURI().getPath()) {
                             case "/v1/transit/encrypt/cluster" ->
-                                    data("ciphertext", encrypted(asked.path("plaintext").asText()));
+                                    data("ciphertext", encrypted(request.path("plaintext").asText()));
                             case "/v1/transit/decrypt/cluster" ->
                                     data(
                                             "plaintext",
                                             plaintexts.getOrDefault(
-                                                    asked.path("ciphertext").asText(), ""));
+                                                    request.path("ciphertext").asText(), ""));
                             default -> Map.of("errors", new String[] {"encryption key not found"});
                         };
-        byte[] body = JSON.writeValueAsBytes(answer);
+        byte[] body = JSON.writeValueAsBytes(response);
         exchange.sendResponseHeaders(allowed ? 200 : 403, body.length);
         exchange.getResponseBody().write(body);
         exchange.close();
@@ -83,13 +83,13 @@ class TransitLockTest {
     }
 
     @Test
-    void aKeyFileThatVaultLocksOpensWhileVaultAllowsIt() throws IOException {
-        Path passphrase = folder.resolve("passphrase");
-        TransitLock.draw(engine, "cluster", token).write(passphrase);
+    void vaultLockedKeyFileOpensOnlyWhileVaultAllowsIt() throws IOException {
+        Path passphrase = directory.resolve("passphrase");
+        TransitLock.generate(engine, "cluster", token).write(passphrase);
         assertThat(Files.readString(passphrase))
                 .isEqualTo("transit %s cluster %s vault:v1:0\n".formatted(engine, token));
-        Path file = folder.resolve("kek");
-        WrappedKey wrapped = FileKeyProvider.open(file, passphrase).wrap(DataKey.fresh());
+        Path file = directory.resolve("kek");
+        WrappedKey wrapped = FileKeyProvider.open(file, passphrase).wrap(DataKey.generate());
         FileKeyProvider.open(file, passphrase).unwrap(wrapped).close();
 
         Files.writeString(token, "s.revoked");
@@ -106,10 +106,10 @@ class TransitLockTest {
     }
 
     @Test
-    void whatIsHalfIsToldSo() throws IOException {
-        Path passphrase = folder.resolve("passphrase");
+    void reportsMalformedTransitFile() throws IOException {
+        Path passphrase = directory.resolve("passphrase");
         new TransitLock(engine, "cluster", token, "a b").write(passphrase);
-        assertThatThrownBy(() -> FileKeyProvider.open(folder.resolve("kek"), passphrase))
+        assertThatThrownBy(() -> FileKeyProvider.open(directory.resolve("kek"), passphrase))
                 .isInstanceOf(IngestException.class)
                 .hasMessageContaining("expected transit ENGINE KEY TOKEN-FILE CIPHERTEXT");
     }

@@ -1,6 +1,6 @@
 package io.cyxcloud.perf.disk;
 
-import io.cyxcloud.infra.process.FolderTree;
+import io.cyxcloud.infra.process.DirectoryTree;
 import io.cyxcloud.perf.measure.ByteSize;
 import io.cyxcloud.perf.measure.SizeConverter;
 import java.io.IOException;
@@ -45,7 +45,7 @@ public final class BenchStoreCommand implements Callable<Integer> {
             defaultValue = "data/bench-store",
             paramLabel = "DIR",
             description = "New directory on the disk to measure, deleted afterwards. Default: ${DEFAULT-VALUE}.")
-    Path folder;
+    Path directory;
 
     @Option(
             names = "--size",
@@ -108,8 +108,8 @@ public final class BenchStoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (Files.exists(folder)) {
-            throw new ParameterException(spec.commandLine(), folder + " already exists");
+        if (Files.exists(directory)) {
+            throw new ParameterException(spec.commandLine(), directory + " already exists");
         }
         if (rounds < 1 || !(seconds > 0) || writers.stream().anyMatch(n -> n < 1)) {
             throw new ParameterException(spec.commandLine(), "--rounds, --seconds and --writers must be positive");
@@ -117,7 +117,7 @@ public final class BenchStoreCommand implements Callable<Integer> {
         try {
             return recovery == null ? writes() : recover(recovery);
         } finally {
-            FolderTree.delete(folder);
+            DirectoryTree.delete(directory);
         }
     }
 
@@ -145,10 +145,10 @@ public final class BenchStoreCommand implements Callable<Integer> {
             for (int count : writers) {
                 for (int round = 0; round < rounds; round++) {
                     for (StoreTarget.Kind kind : selected) {
-                        Path place = folder.resolve(kind.toString());
-                        StoreRun.of(kind, place, source, count, time(), operations)
+                        Path storeDirectory = directory.resolve(kind.toString());
+                        StoreRun.of(kind, storeDirectory, source, count, time(), operations)
                                 .forEach(result -> print(out, result));
-                        FolderTree.delete(place);
+                        DirectoryTree.delete(storeDirectory);
                     }
                 }
             }
@@ -160,11 +160,11 @@ public final class BenchStoreCommand implements Callable<Integer> {
  * Warms up the JIT. Vector code is slow until it is compiled, which can take longer than a measurement.
  */
     private void warmUp() throws IOException, InterruptedException {
-        Path place = folder.resolve("warm-up");
+        Path storeDirectory = directory.resolve("warm-up");
         ShardSource source = new ShardSource(Math.toIntExact(sizes.getFirst().bytes()));
         double time = WARM_UP_FACTOR * time();
-        var _ = StoreRun.of(StoreTarget.Kind.ENGINE, place, source, 2, time, operations);
-        FolderTree.delete(place);
+        var _ = StoreRun.of(StoreTarget.Kind.ENGINE, storeDirectory, source, 2, time, operations);
+        DirectoryTree.delete(storeDirectory);
     }
 
     private double time() {
@@ -189,7 +189,7 @@ public final class BenchStoreCommand implements Callable<Integer> {
 
     private int recover(ByteSize stored) throws IOException, InterruptedException {
         int shardBytes = Math.toIntExact(sizes.getFirst().bytes());
-        RecoveryRun.Result result = RecoveryRun.of(folder, shardBytes, stored.bytes());
+        RecoveryRun.Result result = RecoveryRun.of(directory, shardBytes, stored.bytes());
         spec.commandLine()
                 .getOut()
                 .printf(

@@ -22,8 +22,8 @@ final class BlobDbTarget implements StoreTarget {
     private final RocksDB db;
     private final byte[] value;
 
-    BlobDbTarget(Path folder, ShardSource source) throws IOException {
-        Files.createDirectories(folder);
+    BlobDbTarget(Path directory, ShardSource source) throws IOException {
+        Files.createDirectories(directory);
         this.options =
                 new Options()
                         .setCreateIfMissing(true)
@@ -34,7 +34,7 @@ final class BlobDbTarget implements StoreTarget {
         this.value = new byte[source.sizeBytes()];
         source.payload().readBytes(value);
         try {
-            this.db = RocksDB.open(options, folder.toString());
+            this.db = RocksDB.open(options, directory.toString());
         } catch (RocksDBException e) {
             throw new IOException(e);
         }

@@ -14,8 +14,8 @@ final class EngineTarget implements StoreTarget {
     private final ShardEngine engine;
     private final ShardSource source;
 
-    EngineTarget(Path folder, ShardSource source, boolean direct) {
-        this.engine = ShardEngine.open(folder, config(source.sizeBytes(), direct));
+    EngineTarget(Path directory, ShardSource source, boolean direct) {
+        this.engine = ShardEngine.open(directory, config(source.sizeBytes(), direct));
         this.source = source;
     }
 
@@ -35,7 +35,7 @@ final class EngineTarget implements StoreTarget {
                 preset.batchBytesMax(),
                 preset.hashThreads(),
                 direct,
-                preset.upkeep());
+                preset.maintenance());
     }
 
     @Override

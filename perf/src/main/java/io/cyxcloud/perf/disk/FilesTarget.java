@@ -12,20 +12,20 @@ import java.nio.file.StandardOpenOption;
  * Stores each shard in its own file.
  */
 final class FilesTarget implements StoreTarget {
-    private final Path folder;
+    private final Path directory;
     private final ShardSource source;
     private final FileChannel names;
 
-    FilesTarget(Path folder, ShardSource source) throws IOException {
-        this.folder = Files.createDirectories(folder);
+    FilesTarget(Path directory, ShardSource source) throws IOException {
+        this.directory = Files.createDirectories(directory);
         this.source = source;
-        this.names = FileChannel.open(folder, StandardOpenOption.READ);
+        this.names = FileChannel.open(directory, StandardOpenOption.READ);
     }
 
     @Override
     public void put(long number) throws IOException {
-        Path file = folder.resolve(Long.toString(number));
-        Path fresh = folder.resolve(number + ".new");
+        Path file = directory.resolve(Long.toString(number));
+        Path fresh = directory.resolve(number + ".new");
         try (FileChannel channel =
                 FileChannel.open(fresh, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             ByteBuffer bytes = source.payload().nioBuffer();
@@ -40,7 +40,7 @@ final class FilesTarget implements StoreTarget {
 
     @Override
     public void get(long number, int offset, int lengthBytes) throws IOException {
-        try (FileChannel channel = FileChannel.open(folder.resolve(Long.toString(number)))) {
+        try (FileChannel channel = FileChannel.open(directory.resolve(Long.toString(number)))) {
             SequentialTarget.readFully(channel, offset, lengthBytes);
         }
     }

@@ -3,7 +3,7 @@ package io.cyxcloud.perf.disk;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.TlsFiles;
-import io.cyxcloud.infra.pki.ClusterAuthority;
+import io.cyxcloud.infra.pki.CertificateAuthority;
 import io.cyxcloud.shardstore.client.ShardClient;
 import io.cyxcloud.shardstore.client.ShardClientConfig;
 import io.cyxcloud.shardstore.client.Transport;
@@ -28,7 +28,7 @@ final class NodeTarget implements StoreTarget {
     private static final NodeId NODE = new NodeId("bench");
 
     private final EngineTarget engine;
-    private final EngineShards shards;
+    private final EngineShardHandler shards;
     private final ShardSource source;
     private final NetThreads serverThreads = new NetThreads(1, "bench-server");
     private final NetThreads clientThreads = new NetThreads(1, "bench-client");
@@ -36,12 +36,12 @@ final class NodeTarget implements StoreTarget {
     private final ShardServer server;
     private final ShardClient client;
 
-    NodeTarget(Path folder, ShardSource source, Transport transport) throws IOException {
+    NodeTarget(Path directory, ShardSource source, Transport transport) throws IOException {
         this.source = source;
-        this.engine = new EngineTarget(folder.resolve("shards"), source, true);
-        this.shards = new EngineShards(engine.engine());
-        ClusterAuthority authority =
-                ClusterAuthority.create(folder.resolve("pki"), Clock.systemUTC());
+        this.engine = new EngineTarget(directory.resolve("shards"), source, true);
+        this.shards = new EngineShardHandler(engine.engine());
+        CertificateAuthority authority =
+                CertificateAuthority.create(directory.resolve("pki"), Clock.systemUTC());
         TlsFiles node = authority.issue(new PeerIdentity(PeerRole.NODE, "bench"), List.of());
         TlsFiles gateway = authority.issue(new PeerIdentity(PeerRole.GATEWAY, "g"), List.of());
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

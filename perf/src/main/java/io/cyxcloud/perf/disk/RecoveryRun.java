@@ -25,12 +25,12 @@ final class RecoveryRun {
 
     private RecoveryRun() {}
 
-    static Result of(Path folder, int shardBytes, long storedBytesMin)
+    static Result of(Path directory, int shardBytes, long storedBytesMin)
             throws IOException, InterruptedException {
-        List<Long> durable = load(folder, shardBytes, storedBytesMin);
+        List<Long> durable = load(directory, shardBytes, storedBytesMin);
         long start = System.nanoTime();
         try (ShardEngine engine =
-                ShardEngine.open(folder, EngineConfig.ofCapacity(CAPACITY_BYTES))) {
+                ShardEngine.open(directory, EngineConfig.ofCapacity(CAPACITY_BYTES))) {
             engine.read(ShardSource.id(durable.getLast()), 0, shardBytes).blocks().release();
             double seconds = (System.nanoTime() - start) / 1e9;
             long missing =
@@ -44,9 +44,9 @@ final class RecoveryRun {
     /**
  * Runs and kills the writer process, and returns the numbers of the shards that it acknowledged.
  */
-    private static List<Long> load(Path folder, int shardBytes, long storedBytesMin)
+    private static List<Long> load(Path directory, int shardBytes, long storedBytesMin)
             throws IOException, InterruptedException {
-        Process process = start(folder, shardBytes);
+        Process process = start(directory, shardBytes);
         List<Long> durable = new ArrayList<>();
         try (BufferedReader lines = process.inputReader()) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
@@ -67,7 +67,7 @@ final class RecoveryRun {
         return durable;
     }
 
-    private static Process start(Path folder, int shardBytes) throws IOException {
+    private static Process start(Path directory, int shardBytes) throws IOException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         return new ProcessBuilder(
                         java,
@@ -77,7 +77,7 @@ final class RecoveryRun {
                         "-cp",
                         System.getProperty("java.class.path"),
                         RecoveryLoad.class.getName(),
-                        folder.toString(),
+                        directory.toString(),
                         Integer.toString(shardBytes),
                         Integer.toString(WRITERS))
                 .redirectError(ProcessBuilder.Redirect.DISCARD)

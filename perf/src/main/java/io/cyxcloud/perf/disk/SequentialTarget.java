@@ -25,11 +25,11 @@ final class SequentialTarget implements StoreTarget {
     private volatile boolean stopping;
     private final Thread writer;
 
-    SequentialTarget(Path folder, ShardSource source) throws IOException {
-        Files.createDirectories(folder);
+    SequentialTarget(Path directory, ShardSource source) throws IOException {
+        Files.createDirectories(directory);
         this.channel =
                 FileChannel.open(
-                        folder.resolve("log"),
+                        directory.resolve("log"),
                         StandardOpenOption.CREATE_NEW,
                         StandardOpenOption.READ,
                         StandardOpenOption.WRITE);
@@ -79,10 +79,10 @@ final class SequentialTarget implements StoreTarget {
     static void readFully(FileChannel channel, long position, int lengthBytes) throws IOException {
         ByteBuf into = PooledByteBufAllocator.DEFAULT.directBuffer(lengthBytes);
         try {
-            ByteBuffer left = into.nioBuffer(0, lengthBytes);
+            ByteBuffer remaining = into.nioBuffer(0, lengthBytes);
             long at = position;
-            while (left.hasRemaining()) {
-                int count = channel.read(left, at);
+            while (remaining.hasRemaining()) {
+                int count = channel.read(remaining, at);
                 if (count < 0) {
                     throw new EOFException("at " + at);
                 }

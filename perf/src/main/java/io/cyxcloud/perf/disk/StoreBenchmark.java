@@ -1,6 +1,6 @@
 package io.cyxcloud.perf.disk;
 
-import io.cyxcloud.infra.process.FolderTree;
+import io.cyxcloud.infra.process.DirectoryTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,21 +54,21 @@ public class StoreBenchmark {
  * A directory on the disk to measure.
  */
     @Param("data")
-    private String folder = "";
+    private String directory = "";
 
     private final AtomicLong number = new AtomicLong();
 
     @SuppressWarnings("NullAway.Init") // JMH calls open() first
-    private Path place;
+    private Path storeDirectory;
 
     @SuppressWarnings("NullAway.Init")
     private StoreTarget target;
 
     @Setup(Level.Trial)
     public void open() throws IOException, InterruptedException {
-        Path parent = Files.createDirectories(Path.of(folder));
-        place = Files.createTempDirectory(parent, "bench-store");
-        target = StoreTarget.Kind.valueOf(store).open(place, new ShardSource(shardBytes));
+        Path parent = Files.createDirectories(Path.of(directory));
+        storeDirectory = Files.createTempDirectory(parent, "bench-store");
+        target = StoreTarget.Kind.valueOf(store).open(storeDirectory, new ShardSource(shardBytes));
         for (int i = 0; i < READ_COUNT; i++) {
             put();
         }
@@ -77,7 +77,7 @@ public class StoreBenchmark {
     @TearDown(Level.Trial)
     public void close() throws IOException {
         target.close();
-        FolderTree.delete(place);
+        DirectoryTree.delete(storeDirectory);
     }
 
     /**

@@ -71,13 +71,13 @@ final class StoreRun {
  */
     static List<Result> of(
             StoreTarget.Kind kind,
-            Path folder,
+            Path directory,
             ShardSource source,
             int writers,
             double seconds,
             Set<Operation> wanted)
             throws IOException, InterruptedException {
-        try (StoreTarget target = kind.open(folder, source)) {
+        try (StoreTarget target = kind.open(directory, source)) {
             StoreRun run = new StoreRun(target, kind, source.sizeBytes(), writers);
             List<Result> results = new ArrayList<>();
             for (Operation operation : Operation.values()) {
@@ -93,11 +93,11 @@ final class StoreRun {
     private Result measure(Operation operation, double seconds)
             throws IOException, InterruptedException {
         var _ = load(operation, seconds / 4);
-        OwnUsage before = OwnUsage.now();
+        ProcessUsage before = ProcessUsage.now();
         long start = System.nanoTime();
         LatencyHistogram latencies = load(operation, seconds);
         double took = (System.nanoTime() - start) / NANOS;
-        OwnUsage after = OwnUsage.now();
+        ProcessUsage after = ProcessUsage.now();
         int each = operation == Operation.RANGE ? rangeBytes() : sizeBytes;
         double bytes = (double) latencies.count() * each;
         return new Result(

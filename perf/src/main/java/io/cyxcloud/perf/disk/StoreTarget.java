@@ -45,15 +45,15 @@ interface StoreTarget extends AutoCloseable {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
 
-        StoreTarget open(Path folder, ShardSource source) throws IOException {
+        StoreTarget open(Path directory, ShardSource source) throws IOException {
             return switch (this) {
-                case ENGINE -> new EngineTarget(folder, source, true);
-                case ENGINE_BUFFERED -> new EngineTarget(folder, source, false);
-                case SEQUENTIAL -> new SequentialTarget(folder, source);
-                case FILES -> new FilesTarget(folder, source);
-                case BLOBDB -> new BlobDbTarget(folder, source);
-                case NODE_TCP -> new NodeTarget(folder, source, Transport.TCP);
-                case NODE_QUIC -> new NodeTarget(folder, source, Transport.QUIC);
+                case ENGINE -> new EngineTarget(directory, source, true);
+                case ENGINE_BUFFERED -> new EngineTarget(directory, source, false);
+                case SEQUENTIAL -> new SequentialTarget(directory, source);
+                case FILES -> new FilesTarget(directory, source);
+                case BLOBDB -> new BlobDbTarget(directory, source);
+                case NODE_TCP -> new NodeTarget(directory, source, Transport.TCP);
+                case NODE_QUIC -> new NodeTarget(directory, source, Transport.QUIC);
             };
         }
     }

@@ -4,11 +4,11 @@ import com.sun.management.OperatingSystemMXBean;
 import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.infra.process.FolderTree;
+import io.cyxcloud.infra.process.DirectoryTree;
 import io.cyxcloud.perf.measure.Median;
 import io.cyxcloud.placement.core.chunk.GarbageLimits;
 import io.cyxcloud.placement.core.membership.MembershipLimits;
-import io.cyxcloud.placement.streams.DiskRows;
+import io.cyxcloud.placement.streams.StandaloneRocksStore;
 import io.cyxcloud.placement.streams.FoldLimits;
 import io.cyxcloud.placement.streams.ReplayedPartition;
 import java.io.IOException;
@@ -97,14 +97,14 @@ public final class BenchFoldCommand implements Callable<Integer> {
         List<byte[]> log = new SyntheticCommands(records, inlineBytes).encoded();
         double[] perCpuSecond = new double[rounds];
         for (int i = 0; i < rounds; i++) {
-            Path folder = Files.createTempDirectory("cyxcloud-fold");
+            Path directory = Files.createTempDirectory("cyxcloud-fold");
             try {
-                Round round = fold(log, folder);
+                Round round = fold(log, directory);
                 perCpuSecond[i] = round.perCpuSecond;
                 out.println("round " + (i + 1) + ": " + round.line());
                 out.flush();
             } finally {
-                FolderTree.delete(folder);
+                DirectoryTree.delete(directory);
             }
         }
         double median = Median.of(perCpuSecond);
@@ -122,23 +122,23 @@ public final class BenchFoldCommand implements Callable<Integer> {
     /**
  * Runs one round, including the final flush to disk.
  */
-    private static Round fold(List<byte[]> log, Path folder) throws InterruptedException {
+    private static Round fold(List<byte[]> log, Path directory) throws InterruptedException {
         FoldLimits limits =
                 new FoldLimits(MembershipLimits.DEFAULT, GarbageLimits.DEFAULT, 1, 1, _ -> {});
-        DiskRows rows = new DiskRows(folder.resolve("rows"));
+        StandaloneRocksStore rows = new StandaloneRocksStore(directory.resolve("rows"));
         try (ReplayedPartition partition =
                 new ReplayedPartition(MetadataTable.OBJECTS, 0, rows, limits)) {
             var process = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-            long beganCpuNs = process.getProcessCpuTime();
-            long beganNs = System.nanoTime();
+            long startCpuNs = process.getProcessCpuTime();
+            long startNs = System.nanoTime();
             for (int offset = 0; offset < log.size(); offset++) {
                 partition.fold(record(offset, log.get(offset)));
             }
             rows.flush();
             double recordNs = log.size() * NS_PER_SECOND;
             return new Round(
-                    recordNs / (System.nanoTime() - beganNs),
-                    recordNs / Math.max(TICK_NS, process.getProcessCpuTime() - beganCpuNs),
+                    recordNs / (System.nanoTime() - startNs),
+                    recordNs / Math.max(TICK_NS, process.getProcessCpuTime() - startCpuNs),
                     partition.digest().rowCount());
         } finally {
             rows.close();

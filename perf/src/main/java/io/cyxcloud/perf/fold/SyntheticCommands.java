@@ -26,10 +26,10 @@ import java.util.UUID;
  * Generates encoded object commands: 90% commits and 10% deletes, over as many keys as there are commands.
  */
 final class SyntheticCommands {
-    private static final AvroCodec<ObjectCommand> COMMAND = AvroCodec.ofEvents(ObjectCommand.class);
+    private static final AvroCodec<ObjectCommand> COMMAND = AvroCodec.forEvents(ObjectCommand.class);
     private static final BucketId BUCKET = new BucketId(new UUID(1, 1));
-    private static final int FOLDERS = 50;
-    private static final int DELETION_EVERY = 10;
+    private static final int DIRECTORIES = 50;
+    private static final int DELETE_INTERVAL = 10;
     private static final int CHUNK_BYTES = 4 << 20;
     private static final int TAG_BYTES = 16;
 
@@ -49,10 +49,10 @@ final class SyntheticCommands {
     List<byte[]> encoded() {
         List<byte[]> log = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            String key = "folder-" + random.nextInt(FOLDERS) + "/object-" + random.nextInt(count);
+            String key = "folder-" + random.nextInt(DIRECTORIES) + "/object-" + random.nextInt(count);
             log.add(
                     COMMAND.encode(
-                            i % DELETION_EVERY == 0
+                            i % DELETE_INTERVAL == 0
                                     ? new DeleteObject(
                                             new CommandId(id()), BUCKET, key, new Always(), i)
                                     : new CommitObject(
@@ -80,9 +80,9 @@ final class SyntheticCommands {
     }
 
     private Inline inline() {
-        byte[] sealed = new byte[inlineBytes + TAG_BYTES];
-        random.nextBytes(sealed);
-        return new Inline(key(), Bytes.copyOf(sealed), inlineBytes);
+        byte[] ciphertext = new byte[inlineBytes + TAG_BYTES];
+        random.nextBytes(ciphertext);
+        return new Inline(key(), Bytes.copyOf(ciphertext), inlineBytes);
     }
 
     private StreamManifest stream() {

@@ -68,7 +68,7 @@ public final class BenchKernelsCommand implements Callable<Integer> {
         KernelPlan chosen = quick ? KernelPlan.QUICK : KernelPlan.SHORT;
         try {
             KernelBench bench = new KernelBench(plan == null ? chosen : plan, this::showProgress);
-            KernelTable table = new KernelTable(Machine.current(), bench.run(cases));
+            KernelTable table = new KernelTable(MachineInfo.current(), bench.run(cases));
             clearProgress();
             out.print(json ? table.json() + "\n" : table.text());
             out.flush();

@@ -29,26 +29,26 @@ final class Blake3Family implements KernelFamily {
                             "cyxcloud, 14 at once",
                             false,
                             (long) STRIPE * bytes,
-                            () -> together(bytes)));
+                            () -> batched(bytes)));
             cases.add(
                     new KernelCase(
-                            TASK, size.text(), "BouncyCastle", true, bytes, () -> theirs(bytes)));
+                            TASK, size.text(), "BouncyCastle", true, bytes, () -> bouncyCastle(bytes)));
         }
         return cases;
     }
 
     private static Workload ours(int bytes) {
-        ByteBuffer shard = ByteBuffer.allocateDirect(bytes).put(Content.array(bytes)).flip();
+        ByteBuffer shard = ByteBuffer.allocateDirect(bytes).put(KernelInput.array(bytes)).flip();
         return () -> Blake3.hash(shard);
     }
 
-    private static Workload together(int bytes) {
-        List<MemorySegment> shards = List.of(Content.segments(STRIPE, bytes));
+    private static Workload batched(int bytes) {
+        List<MemorySegment> shards = List.of(KernelInput.segments(STRIPE, bytes));
         return () -> Blake3.hashAll(shards);
     }
 
-    private static Workload theirs(int bytes) {
-        byte[] shard = Content.array(bytes);
+    private static Workload bouncyCastle(int bytes) {
+        byte[] shard = KernelInput.array(bytes);
         byte[] digest = new byte[Blake3.DIGEST_BYTES];
         Blake3Digest blake3 = new Blake3Digest();
         return () -> {

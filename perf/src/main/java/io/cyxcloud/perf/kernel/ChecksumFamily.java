@@ -77,14 +77,14 @@ final class ChecksumFamily implements KernelFamily {
             String size = streams + " x 1 MiB";
             long bytes = (long) streams * MESSAGE_BYTES;
             cases.add(
-                    new KernelCase("MD5", size, "cyxcloud", false, bytes, () -> together(streams)));
+                    new KernelCase("MD5", size, "cyxcloud", false, bytes, () -> multiBuffer(streams)));
             cases.add(new KernelCase("MD5", size, "JDK", true, bytes, () -> oneByOne(streams)));
         }
         return cases;
     }
 
     private static Workload folding(int bytes) {
-        ByteBuffer message = ByteBuffer.wrap(Content.array(bytes));
+        ByteBuffer message = ByteBuffer.wrap(KernelInput.array(bytes));
         return () -> {
             Crc64Nvme crc = new Crc64Nvme();
             crc.update(message);
@@ -93,7 +93,7 @@ final class ChecksumFamily implements KernelFamily {
     }
 
     private static Workload slicing(int bytes) {
-        byte[] message = Content.array(bytes);
+        byte[] message = KernelInput.array(bytes);
         SlicingCrc64 crc = new SlicingCrc64();
         return () -> crc.of(message);
     }
@@ -104,7 +104,7 @@ final class ChecksumFamily implements KernelFamily {
     }
 
     private static Workload summing() {
-        byte[] message = Content.array(MESSAGE_BYTES);
+        byte[] message = KernelInput.array(MESSAGE_BYTES);
         return () -> {
             CRC32C crc = new CRC32C();
             crc.update(message);
@@ -112,8 +112,8 @@ final class ChecksumFamily implements KernelFamily {
         };
     }
 
-    private static Workload together(int streams) {
-        byte[][] pieces = Content.arrays(streams, PIECE_BYTES);
+    private static Workload multiBuffer(int streams) {
+        byte[][] pieces = KernelInput.arrays(streams, PIECE_BYTES);
         return () -> {
             Md5[] messages = new Md5[streams];
             for (int i = 0; i < streams; i++) {
@@ -133,7 +133,7 @@ final class ChecksumFamily implements KernelFamily {
     }
 
     private static Workload oneByOne(int streams) {
-        byte[][] pieces = Content.arrays(streams, PIECE_BYTES);
+        byte[][] pieces = KernelInput.arrays(streams, PIECE_BYTES);
         return () -> {
             byte[] last = {};
             for (int i = 0; i < streams; i++) {

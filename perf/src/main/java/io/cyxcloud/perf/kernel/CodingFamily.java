@@ -74,14 +74,14 @@ final class CodingFamily implements KernelFamily {
     }
 
     private static MemorySegment[] segments(ShardSize size) {
-        return Content.segments(K + M, size.bytes());
+        return KernelInput.segments(K + M, size.bytes());
     }
 
     private static MemorySegment[] arraySegments(ShardSize size) {
-        return Content.segmentsOf(arrays(size));
+        return KernelInput.segmentsOf(arrays(size));
     }
 
     private static byte[][] arrays(ShardSize size) {
-        return Content.arrays(K + M, size.bytes());
+        return KernelInput.arrays(K + M, size.bytes());
     }
 }

@@ -192,8 +192,8 @@ enum CodingTask {
         return present;
     }
 
-    private static Boolean required(boolean holds) {
-        if (!holds) {
+    private static Boolean required(boolean matches) {
+        if (!matches) {
             throw new IllegalStateException("parity does not match");
         }
         return true;

@@ -40,9 +40,9 @@ final class KernelBench {
  * Measures the given cases.
  * @throws RunnerException if a kernel fails; the cause identifies it
  */
-    List<KernelLine> run(List<KernelCase> cases) throws RunnerException {
+    List<KernelResult> run(List<KernelCase> cases) throws RunnerException {
         System.setProperty(NO_LOCK, "true");
-        List<KernelLine> lines = new ArrayList<>();
+        List<KernelResult> lines = new ArrayList<>();
         for (KernelCase kernel : cases) {
             beforeEach.accept(kernel);
             lines.add(line(kernel, new Runner(options(kernel)).run()));
@@ -66,7 +66,7 @@ final class KernelBench {
                 .build();
     }
 
-    private static KernelLine line(KernelCase kernel, Collection<RunResult> results) {
+    private static KernelResult line(KernelCase kernel, Collection<RunResult> results) {
         List<IterationResult> iterations =
                 results.stream()
                         .flatMap(result -> result.getBenchmarkResults().stream())
@@ -83,7 +83,7 @@ final class KernelBench {
                         .mapToDouble(iteration -> score(iteration, ALLOCATION))
                         .sorted()
                         .toArray();
-        return new KernelLine(
+        return new KernelResult(
                 kernel,
                 kernel.bytes() / median(ns),
                 kernel.bytes() / ns[0],

@@ -14,7 +14,7 @@ final class KernelCatalogue {
                     new RepairFamily(),
                     new Blake3Family(),
                     new ChecksumFamily(),
-                    new SealingFamily(),
+                    new EncryptionFamily(),
                     new PipelineFamily());
 
     private KernelCatalogue() {}

@@ -13,7 +13,7 @@ import java.util.OptionalDouble;
 /**
  * Formats kernel results as a table or as one line of JSON.
  */
-record KernelTable(Machine machine, List<KernelLine> lines) {
+record KernelTable(MachineInfo machine, List<KernelResult> lines) {
     KernelTable {
         lines = List.copyOf(lines);
     }
@@ -21,7 +21,7 @@ record KernelTable(Machine machine, List<KernelLine> lines) {
     /**
  * Returns the speedup over the baseline of the same task and size, or empty if there is none.
  */
-    OptionalDouble ratio(KernelLine line) {
+    OptionalDouble ratio(KernelResult line) {
         return lines.stream()
                 .filter(other -> other.kernel().baseline())
                 .filter(other -> other.kernel().isSameTask(line.kernel()))
@@ -36,7 +36,7 @@ record KernelTable(Machine machine, List<KernelLine> lines) {
                 "%-24s %-8s %-20s %8s %8s %8s %12s%n",
                 "", "size", "kernel", "GB/s", "best", "x base", "alloc B/GiB");
         String previous = "";
-        for (KernelLine line : lines) {
+        for (KernelResult line : lines) {
             KernelCase kernel = line.kernel();
             String group = kernel.task() + kernel.size();
             OptionalDouble ratio = ratio(line);
@@ -58,7 +58,7 @@ record KernelTable(Machine machine, List<KernelLine> lines) {
 
     String json() {
         List<Map<String, Object>> kernels = new ArrayList<>();
-        for (KernelLine line : lines) {
+        for (KernelResult line : lines) {
             Map<String, Object> fields = new LinkedHashMap<>();
             fields.put("task", line.kernel().task());
             fields.put("size", line.kernel().size());

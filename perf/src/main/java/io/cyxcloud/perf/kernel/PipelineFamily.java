@@ -81,21 +81,21 @@ final class PipelineFamily implements KernelFamily {
     }
 
     private static Workload writing(Coder coder, Supplier<BodyChecksum> checksum) {
-        IngestConfig usual = IngestConfig.DEFAULT;
+        IngestConfig defaults = IngestConfig.DEFAULT;
         Sink sink = new Sink();
         PipelinedWriter writer =
                 new PipelinedWriter(
-                        usual,
+                        defaults,
                         sink,
                         sink,
                         sink,
                         sink,
-                        new Workspace(MEMORY_BYTES, usual.admissionTimeoutMs(), coder));
-        byte[] body = Content.array(BODY_BYTES);
+                        new Workspace(MEMORY_BYTES, defaults.admissionTimeoutMs(), coder));
+        byte[] body = KernelInput.array(BODY_BYTES);
         return new Workload() {
             @Override
             public Object run() {
-                return virtually(() ->
+                return runOnVirtualThread(() ->
                         writer.write(
                                 new StreamId(UUID.randomUUID()),
                                 StorageClass.STANDARD,
@@ -110,7 +110,7 @@ final class PipelineFamily implements KernelFamily {
         };
     }
 
-    private static <T> T virtually(Callable<T> work) {
+    private static <T> T runOnVirtualThread(Callable<T> work) {
         FutureTask<T> task = new FutureTask<>(work);
         Thread.startVirtualThread(task);
         try {
@@ -121,16 +121,16 @@ final class PipelineFamily implements KernelFamily {
     }
 
     private static BodySource source(byte[] body, BodyChecksum checksum) {
-        ByteBuffer left = ByteBuffer.wrap(body);
+        ByteBuffer remaining = ByteBuffer.wrap(body);
         return into -> {
-            if (!left.hasRemaining()) {
+            if (!remaining.hasRemaining()) {
                 return -1;
             }
-            int count = Math.min(left.remaining(), into.remaining());
-            ByteBuffer piece = left.slice(left.position(), count);
+            int count = Math.min(remaining.remaining(), into.remaining());
+            ByteBuffer piece = remaining.slice(remaining.position(), count);
             into.put(piece.duplicate());
             checksum.accept(piece);
-            left.position(left.position() + count);
+            remaining.position(remaining.position() + count);
             return count;
         };
     }
@@ -153,8 +153,8 @@ final class PipelineFamily implements KernelFamily {
         private final WrappedKey wrapped =
                 new WrappedKey(
                         "bench",
-                        Bytes.copyOf(Content.array(60)),
-                        Bytes.copyOf(Content.array(WrappedKey.NONCE_PREFIX_BYTES)));
+                        Bytes.copyOf(KernelInput.array(60)),
+                        Bytes.copyOf(KernelInput.array(WrappedKey.NONCE_PREFIX_BYTES)));
 
         private static NodeInfo node(int index) {
             return new NodeInfo(

@@ -1,6 +1,6 @@
 package io.cyxcloud.perf.kernel;
 
-import io.cyxcloud.events.value.AnyOf;
+import io.cyxcloud.events.value.ReedSolomonFamily;
 import io.cyxcloud.events.value.CodeFamily;
 import io.cyxcloud.events.value.LocalGroups;
 import io.cyxcloud.ingest.coding.Coders;
@@ -28,7 +28,7 @@ final class RepairFamily implements KernelFamily {
  * The last code is the baseline.
  */
     private static final List<CodeFamily> CODES =
-            List.of(new LocalGroups(12, 2, 2), new AnyOf(12, 4), new AnyOf(10, 4));
+            List.of(new LocalGroups(12, 2, 2), new ReedSolomonFamily(12, 4), new ReedSolomonFamily(10, 4));
 
     @Override
     public List<KernelCase> cases() {
@@ -47,7 +47,7 @@ final class RepairFamily implements KernelFamily {
     }
 
     private static Workload prepare(CodeFamily family) {
-        MemorySegment[] shards = Content.segments(family.totalShards(), shardBytes(family));
+        MemorySegment[] shards = KernelInput.segments(family.totalShards(), shardBytes(family));
         ErasureCode code = ErasureCode.of(family, Coders.chosen());
         int k = code.dataShards();
         code.encode(Arrays.copyOf(shards, k), Arrays.copyOfRange(shards, k, shards.length));

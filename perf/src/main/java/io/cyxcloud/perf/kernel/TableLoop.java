@@ -29,7 +29,7 @@ final class TableLoop {
             byte[][] unit = new byte[inputs][1];
             unit[column][0] = 1;
             byte[][] image = new byte[outputs][1];
-            map.apply(Content.segmentsOf(unit), Content.segmentsOf(image));
+            map.apply(KernelInput.segmentsOf(unit), KernelInput.segmentsOf(image));
             for (int row = 0; row < outputs; row++) {
                 matrix[row][column] = image[row][0] & 0xFF;
             }

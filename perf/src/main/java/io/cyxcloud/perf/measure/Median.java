@@ -11,8 +11,8 @@ public final class Median {
     /**
  * Returns the median of at least one value.
  */
-    public static double of(double... figures) {
-        double[] sorted = Arrays.stream(figures).sorted().toArray();
+    public static double of(double... values) {
+        double[] sorted = Arrays.stream(values).sorted().toArray();
         return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
     }
 }

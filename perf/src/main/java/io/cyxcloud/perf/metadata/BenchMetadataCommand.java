@@ -7,10 +7,10 @@ import io.cyxcloud.events.query.ObjectPage;
 import io.cyxcloud.events.query.ObjectReply.ObjectWritten;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.CommandId;
-import io.cyxcloud.infra.process.FolderTree;
+import io.cyxcloud.infra.process.DirectoryTree;
 import io.cyxcloud.perf.measure.LatencyHistogram;
-import io.cyxcloud.perf.measure.PacedLoad;
-import io.cyxcloud.perf.measure.Session;
+import io.cyxcloud.perf.measure.OpenLoopLoad;
+import io.cyxcloud.perf.measure.SessionPriority;
 import io.cyxcloud.placement.client.Metadata;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -70,7 +70,7 @@ public final class BenchMetadataCommand implements Callable<Integer> {
             defaultValue = "LOOK_UPS,LISTING,COMMITS",
             paramLabel = "LOAD",
             description = "Loads to measure. Default: ${DEFAULT-VALUE}.")
-    List<Load> loads;
+    List<MetadataLoad> loads;
 
     @Option(
             names = "--lookups",
@@ -131,15 +131,15 @@ public final class BenchMetadataCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         checkOptions();
-        print(Session.renice(nice));
-        Path folder = Files.createTempDirectory("cyxcloud-bench");
+        print(SessionPriority.renice(nice));
+        Path directory = Files.createTempDirectory("cyxcloud-bench");
         PrintWriter err = spec.commandLine().getErr();
-        try (MetadataCluster cluster = MetadataCluster.start(folder, err::println)) {
-            List<Verdict> verdicts = measure(cluster);
+        try (MetadataCluster cluster = MetadataCluster.start(directory, err::println)) {
+            List<TargetCheck> verdicts = measure(cluster);
             verdicts.forEach(verdict -> print(verdict.line()));
-            return !check || verdicts.stream().allMatch(Verdict::met) ? 0 : 1;
+            return !check || verdicts.stream().allMatch(TargetCheck::met) ? 0 : 1;
         } finally {
-            deleteTree(folder);
+            deleteTree(directory);
         }
     }
 
@@ -161,21 +161,21 @@ public final class BenchMetadataCommand implements Callable<Integer> {
         }
     }
 
-    private List<Verdict> measure(MetadataCluster cluster) throws Exception {
+    private List<TargetCheck> measure(MetadataCluster cluster) throws Exception {
         BenchObjects objects = new BenchObjects(createBucket(cluster.metadata()));
         fill(cluster, objects, WARMUP_KEYS);
         warmUp(cluster.metadata(), objects);
-        print(Round.HEADING);
-        List<Verdict> verdicts = new ArrayList<>();
-        Map<Load, List<Round>> first = new EnumMap<>(Load.class);
+        print(MetadataRound.HEADING);
+        List<TargetCheck> verdicts = new ArrayList<>();
+        Map<MetadataLoad, List<MetadataRound>> first = new EnumMap<>(MetadataLoad.class);
         for (long count : keys) {
             fill(cluster, objects, count);
-            for (Load load : loads) {
-                List<Round> now = measure(cluster, objects, load);
-                verdicts.add(Verdict.ofSpeed(load, now));
-                List<Round> few = first.putIfAbsent(load, now);
-                if (few != null) {
-                    verdicts.add(Verdict.ofGrowth(load, few, now));
+            for (MetadataLoad load : loads) {
+                List<MetadataRound> now = measure(cluster, objects, load);
+                verdicts.add(TargetCheck.ofSpeed(load, now));
+                List<MetadataRound> smallest = first.putIfAbsent(load, now);
+                if (smallest != null) {
+                    verdicts.add(TargetCheck.ofGrowth(load, smallest, now));
                 }
             }
         }
@@ -185,10 +185,10 @@ public final class BenchMetadataCommand implements Callable<Integer> {
         return verdicts;
     }
 
-    private List<Round> measure(MetadataCluster cluster, BenchObjects objects, Load load)
+    private List<MetadataRound> measure(MetadataCluster cluster, BenchObjects objects, MetadataLoad load)
             throws Exception {
         var _ = run(cluster.metadata(), objects, load, seconds * load.settlingRounds());
-        List<Round> measured = new ArrayList<>();
+        List<MetadataRound> measured = new ArrayList<>();
         for (int i = 0; i < rounds; i++) {
             measured.add(
                     cluster.measure(
@@ -213,7 +213,7 @@ public final class BenchMetadataCommand implements Callable<Integer> {
         }
     }
 
-    private PacedLoad.Result run(Metadata metadata, BenchObjects objects, Load load, double time)
+    private OpenLoopLoad.Result run(Metadata metadata, BenchObjects objects, MetadataLoad load, double time)
             throws InterruptedException {
         return switch (load) {
             case LOOK_UPS -> lookUp(metadata, objects.bucket(), time);
@@ -261,7 +261,7 @@ public final class BenchMetadataCommand implements Callable<Integer> {
         written.set(count);
         // A listing waits until every partition has folded all earlier commands.
         ListQuery everywhere = new ListQuery(objects.bucket(), "", "", "", 1);
-        MetadataCluster.awaitAnswer(() -> cluster.metadata().list(everywhere));
+        MetadataCluster.awaitResponse(() -> cluster.metadata().list(everywhere));
         progress(
                 "%d commits folded, %.0f/s"
                         .formatted(
@@ -269,10 +269,10 @@ public final class BenchMetadataCommand implements Callable<Integer> {
                                 (count - from) / ((System.nanoTime() - startNs) / 1e9)));
     }
 
-    private PacedLoad.Result lookUp(Metadata metadata, BucketId bucket, double time)
+    private OpenLoopLoad.Result lookUp(Metadata metadata, BucketId bucket, double time)
             throws InterruptedException {
         long count = written.get();
-        return new PacedLoad(
+        return new OpenLoopLoad(
                         _ -> {
                             String key =
                                     BenchObjects.key(ThreadLocalRandom.current().nextLong(count));
@@ -283,9 +283,9 @@ public final class BenchMetadataCommand implements Callable<Integer> {
                 .run(lookups, time);
     }
 
-    private PacedLoad.Result commit(Metadata metadata, BenchObjects objects, int rate, double time)
+    private OpenLoopLoad.Result commit(Metadata metadata, BenchObjects objects, int rate, double time)
             throws InterruptedException {
-        return new PacedLoad(
+        return new OpenLoopLoad(
                         _ -> {
                             var reply = metadata.execute(objects.commit(written.getAndIncrement()));
                             if (!(reply instanceof ObjectWritten)) {
@@ -298,20 +298,20 @@ public final class BenchMetadataCommand implements Callable<Integer> {
     /**
  * Lists all keys repeatedly until the time is up.
  */
-    private static PacedLoad.Result list(
+    private static OpenLoopLoad.Result list(
             Metadata metadata, BucketId bucket, int pageKeys, double time) {
         LatencyHistogram pages = new LatencyHistogram();
         long startNs = System.nanoTime();
         long listed = 0;
         String after = "";
         do {
-            long askedNs = System.nanoTime();
+            long requestNs = System.nanoTime();
             ObjectPage page = metadata.list(new ListQuery(bucket, "", "", after, pageKeys));
-            pages.record(System.nanoTime() - askedNs);
+            pages.record(System.nanoTime() - requestNs);
             listed += page.entries().size();
             after = page.truncated() ? page.nextStartAfter() : "";
         } while (!after.isEmpty() || System.nanoTime() - startNs < time * 1e9);
-        return PacedLoad.Result.of(listed * 1e9 / (System.nanoTime() - startNs), pages, 0);
+        return OpenLoopLoad.Result.of(listed * 1e9 / (System.nanoTime() - startNs), pages, 0);
     }
 
     private void print(String line) {
@@ -324,11 +324,11 @@ public final class BenchMetadataCommand implements Callable<Integer> {
         spec.commandLine().getErr().flush();
     }
 
-    private void deleteTree(Path folder) {
+    private void deleteTree(Path directory) {
         try {
-            FolderTree.delete(folder);
+            DirectoryTree.delete(directory);
         } catch (IOException | UncheckedIOException e) {
-            progress("could not delete " + folder + ": " + e.getMessage());
+            progress("could not delete " + directory + ": " + e.getMessage());
         }
     }
 }

@@ -6,10 +6,10 @@ import io.cyxcloud.infra.broker.BrokerLink;
 import io.cyxcloud.infra.config.ConfigLoader;
 import io.cyxcloud.infra.config.CyxConfig;
 import io.cyxcloud.infra.dev.DevCluster;
-import io.cyxcloud.infra.pki.ClusterAuthority;
-import io.cyxcloud.infra.process.FolderTree;
+import io.cyxcloud.infra.pki.CertificateAuthority;
+import io.cyxcloud.infra.process.DirectoryTree;
 import io.cyxcloud.infra.process.Precedence;
-import io.cyxcloud.perf.measure.PacedLoad;
+import io.cyxcloud.perf.measure.OpenLoopLoad;
 import io.cyxcloud.perf.measure.ProcessTable;
 import io.cyxcloud.placement.client.Metadata;
 import io.cyxcloud.placement.client.MetadataUnavailableException;
@@ -30,7 +30,7 @@ import java.util.function.Supplier;
  * A broker and a metadata instance in separate processes, with a client that uses HTTP/2 and mutual TLS. Thread-safe.
  */
 final class MetadataCluster implements AutoCloseable {
-    private static final Duration CALL_MAX = Duration.ofSeconds(30);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
 
     /**
  * Ten minutes in total. A slow machine needs five to fold a million commits.
@@ -54,9 +54,9 @@ final class MetadataCluster implements AutoCloseable {
     /**
  * Starts the cluster in an empty directory and returns once the instance responds.
  */
-    static MetadataCluster start(Path folder, Consumer<String> report) throws Exception {
+    static MetadataCluster start(Path directory, Consumer<String> report) throws Exception {
         ConfigLoader loader = new ConfigLoader();
-        loader.set("dev.dataDir", folder.toString(), "bench");
+        loader.set("dev.dataDir", directory.toString(), "bench");
         loader.set("dev.processes", "true", "bench");
         for (String port :
                 List.of(
@@ -76,37 +76,37 @@ final class MetadataCluster implements AutoCloseable {
                 broker.createTopics();
             }
             cluster.start(INSTANCE);
-            return connect(cluster, folder, config);
+            return connect(cluster, directory, config);
         } catch (Exception e) {
             cluster.close();
             throw e;
         }
     }
 
-    private static MetadataCluster connect(DevCluster cluster, Path folder, CyxConfig config)
+    private static MetadataCluster connect(DevCluster cluster, Path directory, CyxConfig config)
             throws Exception {
         var _ = Precedence.shortenTurns(); // Use the same scheduling settings as a gateway.
         Precedence.holdBackLongRunners();
         TlsFiles tls =
-                ClusterAuthority.openOrCreate(folder.resolve("pki"), Clock.systemUTC())
+                CertificateAuthority.openOrCreate(directory.resolve("pki"), Clock.systemUTC())
                         .issue(new PeerIdentity(PeerRole.GATEWAY, "bench"), List.of());
         EventLog log =
-                new EventLog(BrokerLink.access(config.kafka()), "bench", EventLog.Limits.PROMPT);
+                new EventLog(BrokerLink.access(config.kafka()), "bench", EventLog.Limits.LOW_LATENCY);
         QueryEndpoint endpoint =
                 new QueryEndpoint(
                         config.placement().host(), cluster.ports().placements().getFirst());
-        Metadata metadata = RemoteMetadata.connect(List.of(endpoint), tls, log, CALL_MAX);
-        awaitAnswer(() -> metadata.bucket("readiness"));
+        Metadata metadata = RemoteMetadata.connect(List.of(endpoint), tls, log, CALL_TIMEOUT);
+        awaitResponse(() -> metadata.bucket("readiness"));
         return new MetadataCluster(cluster, config.placement().dataDir(), log, metadata);
     }
 
     /**
  * Retries a query until it succeeds, which may take as long as the instance needs to catch up.
  */
-    static void awaitAnswer(Supplier<?> question) {
+    static void awaitResponse(Supplier<?> query) {
         for (int attempt = 1; ; attempt++) {
             try {
-                var _ = question.get();
+                var _ = query.get();
                 return;
             } catch (MetadataUnavailableException e) {
                 if (attempt == CALLS_MAX) {
@@ -118,32 +118,32 @@ final class MetadataCluster implements AutoCloseable {
 
     /**
  * Kills the instance, deletes its local state and restarts it.
- * @param question a query to retry until it succeeds
+ * @param query a query to retry until it succeeds
  * @return the seconds from the restart to the first response
  */
-    double restore(Supplier<?> question) throws Exception {
+    double restore(Supplier<?> query) throws Exception {
         cluster.stop(INSTANCE);
-        FolderTree.delete(state);
+        DirectoryTree.delete(state);
         long startNs = System.nanoTime();
         cluster.start(INSTANCE);
-        awaitAnswer(question);
+        awaitResponse(query);
         return (System.nanoTime() - startNs) / 1e9;
     }
 
     /**
  * Runs a load and measures the processes' CPU time during it.
  */
-    Round measure(long keys, Callable<PacedLoad.Result> load) throws Exception {
+    MetadataRound measure(long keys, Callable<OpenLoopLoad.Result> load) throws Exception {
         List<Long> instance = List.of(cluster.pid(INSTANCE));
         List<Long> all = List.of(ProcessHandle.current().pid());
         ProcessTable before = ProcessTable.read();
         long startNs = System.nanoTime();
-        PacedLoad.Result result = load.call();
+        OpenLoopLoad.Result result = load.call();
         double took = (System.nanoTime() - startNs) / 1e9;
         ProcessTable after = ProcessTable.read();
-        double ofInstance = after.cpuSecondsOf(instance) - before.cpuSecondsOf(instance);
-        double ofAll = after.cpuSecondsOf(all) - before.cpuSecondsOf(all);
-        return new Round(keys, result, ofInstance / took, (ofAll - ofInstance) / took);
+        double instanceCpuSeconds = after.cpuSecondsOf(instance) - before.cpuSecondsOf(instance);
+        double totalCpuSeconds = after.cpuSecondsOf(all) - before.cpuSecondsOf(all);
+        return new MetadataRound(keys, result, instanceCpuSeconds / took, (totalCpuSeconds - instanceCpuSeconds) / took);
     }
 
     Metadata metadata() {

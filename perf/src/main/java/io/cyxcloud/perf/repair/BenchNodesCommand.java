@@ -4,7 +4,7 @@ import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.log.RecordRates;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.infra.process.FolderTree;
+import io.cyxcloud.infra.process.DirectoryTree;
 import io.cyxcloud.perf.measure.ByteSize;
 import io.cyxcloud.perf.measure.ProcessTable;
 import io.cyxcloud.perf.measure.SizeConverter;
@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class BenchNodesCommand implements Callable<Integer> {
     private static final int OBJECT_BYTES = 4 << 20;
-    private static final String LOST = "dc1-";
+    private static final String LOST_DATACENTER_PREFIX = "dc1-";
     private static final List<Topic<?>> TOPICS =
             List.of(
                     Topics.HEARTBEATS,
@@ -80,7 +80,7 @@ public final class BenchNodesCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Path folder = Files.createTempDirectory("cyxcloud-bench");
+        Path directory = Files.createTempDirectory("cyxcloud-bench");
         PrintWriter err = spec.commandLine().getErr();
         Map<String, String> settings =
                 Map.of(
@@ -93,25 +93,25 @@ public final class BenchNodesCommand implements Callable<Integer> {
                         "repair.grace",
                         "10s");
         long startNs = System.nanoTime();
-        try (WholeCluster cluster = WholeCluster.start(folder, settings, err::println);
+        try (BenchCluster cluster = BenchCluster.start(directory, settings, err::println);
                 StoredObjects objects = cluster.objects(OBJECT_BYTES)) {
             cluster.awaitHealthy(nodes);
             out().printf(Locale.ROOT, "%d nodes joined after %.1f s%n", nodes, since(startNs));
-            atRest(cluster);
+            measureIdle(cluster);
             long count = Math.max(1, data.bytes() / OBJECT_BYTES);
             objects.store(count);
             cluster.awaitDegraded(0);
-            loseADatacenter(cluster, objects, count);
+            failDatacenter(cluster, objects, count);
             return 0;
         } finally {
-            FolderTree.delete(folder);
+            DirectoryTree.delete(directory);
         }
     }
 
     /**
  * Measures CPU time and memory while the cluster receives no requests.
  */
-    private void atRest(WholeCluster cluster) throws InterruptedException {
+    private void measureIdle(BenchCluster cluster) throws InterruptedException {
         List<Long> self = List.of(ProcessHandle.current().pid());
         double cpu = ProcessTable.read().cpuSecondsOf(self);
         Thread.sleep(Duration.ofSeconds(seconds));
@@ -125,9 +125,9 @@ public final class BenchNodesCommand implements Callable<Integer> {
         printRates(cluster, Duration.ofSeconds(seconds));
     }
 
-    private void printRates(WholeCluster cluster, Duration over) {
+    private void printRates(BenchCluster cluster, Duration window) {
         try (RecordRates rates = new RecordRates(cluster.kafka(), TOPICS)) {
-            Map<Topic<?>, Double> found = rates.perSecond(System.currentTimeMillis(), over);
+            Map<Topic<?>, Double> found = rates.perSecond(System.currentTimeMillis(), window);
             TOPICS.forEach(topic ->
                     out().printf(
                                     Locale.ROOT,
@@ -137,10 +137,10 @@ public final class BenchNodesCommand implements Callable<Integer> {
         }
     }
 
-    private void loseADatacenter(WholeCluster cluster, StoredObjects objects, long count)
+    private void failDatacenter(BenchCluster cluster, StoredObjects objects, long count)
             throws Exception {
         List<String> lost =
-                cluster.roles().nodeNames().stream().filter(node -> node.startsWith(LOST)).toList();
+                cluster.roles().nodeNames().stream().filter(node -> node.startsWith(LOST_DATACENTER_PREFIX)).toList();
         long startNs = System.nanoTime();
         try (ExecutorService all = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Callable<Void>> stops =
@@ -158,7 +158,7 @@ public final class BenchNodesCommand implements Callable<Integer> {
                         lost.size(),
                         count);
         cluster.awaitHealthy(nodes - lost.size());
-        WholeCluster.await(() -> degraded(cluster.chunks()) > 0);
+        BenchCluster.await(() -> degraded(cluster.chunks()) > 0);
         List<ChunkLocation> chunks = cluster.chunks();
         out().printf(
                         Locale.ROOT,
@@ -166,7 +166,7 @@ public final class BenchNodesCommand implements Callable<Integer> {
                         since(startNs),
                         degraded(chunks),
                         chunks.size());
-        WholeCluster.await(() -> degraded(cluster.chunks()) == 0);
+        BenchCluster.await(() -> degraded(cluster.chunks()) == 0);
         double took = since(startNs);
         out().printf(Locale.ROOT, "fully repaired after %.1f s%n", took);
         printRates(cluster, Duration.ofSeconds(Math.round(took)));
@@ -176,7 +176,7 @@ public final class BenchNodesCommand implements Callable<Integer> {
         return chunks.stream().filter(chunk -> !chunk.health().missing().isEmpty()).count();
     }
 
-    private static Callable<Void> stopping(WholeCluster cluster, String node) {
+    private static Callable<Void> stopping(BenchCluster cluster, String node) {
         return () -> {
             cluster.roles().stop(node);
             return null;

@@ -5,9 +5,9 @@ import io.cyxcloud.events.repair.RepairEvent.ShardRelocated;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.infra.process.FolderTree;
+import io.cyxcloud.infra.process.DirectoryTree;
 import io.cyxcloud.perf.measure.ByteSize;
-import io.cyxcloud.perf.measure.PacedLoad;
+import io.cyxcloud.perf.measure.OpenLoopLoad;
 import io.cyxcloud.perf.measure.SizeConverter;
 import io.cyxcloud.perf.s3.StoredObjects;
 import java.io.PrintWriter;
@@ -73,11 +73,11 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
     /**
  * The GET results and time range of one phase.
  */
-    private record Phase(PacedLoad.Result gets, long sinceMs, long untilMs) {}
+    private record Phase(OpenLoopLoad.Result gets, long sinceMs, long untilMs) {}
 
     @Override
     public Integer call() throws Exception {
-        Path folder = Files.createTempDirectory("cyxcloud-bench");
+        Path directory = Files.createTempDirectory("cyxcloud-bench");
         PrintWriter err = spec.commandLine().getErr();
         Map<String, String> settings =
                 Map.of(
@@ -87,16 +87,16 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
                         String.valueOf(data.bytes() / 4), // Each node holds about a tenth of the data.
                         "repair.rebalanceBytesPerHour",
                         String.valueOf(budget.bytes()));
-        try (WholeCluster cluster = WholeCluster.start(folder, settings, err::println);
+        try (BenchCluster cluster = BenchCluster.start(directory, settings, err::println);
                 StoredObjects objects = cluster.objects(OBJECT_BYTES)) {
             measure(cluster, objects);
             return 0;
         } finally {
-            FolderTree.delete(folder);
+            DirectoryTree.delete(directory);
         }
     }
 
-    private void measure(WholeCluster cluster, StoredObjects objects) throws Exception {
+    private void measure(BenchCluster cluster, StoredObjects objects) throws Exception {
         List<String> empty =
                 cluster.roles().nodeNames().stream().filter(node -> node.endsWith("-n4")).toList();
         List<String> joining = empty.subList(empty.size() - 2, empty.size());
@@ -120,8 +120,8 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
         Phase after = load(objects);
 
         print("before", before, 0);
-        print("burst", burst, taken(cluster, joining, burst));
-        double moved = taken(cluster, joining, steady);
+        print("burst", burst, receiveRate(cluster, joining, burst));
+        double moved = receiveRate(cluster, joining, steady);
         print("steady", steady, moved);
         print("after", after, 0);
         double quietNs = (before.gets().p99Ns() + after.gets().p99Ns()) / 2.0;
@@ -137,24 +137,24 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
 
     private Phase load(StoredObjects objects) throws InterruptedException {
         long sinceMs = System.currentTimeMillis();
-        PacedLoad.Result result = new PacedLoad(objects::get).run(gets, seconds);
+        OpenLoopLoad.Result result = new OpenLoopLoad(objects::get).run(gets, seconds);
         return new Phase(result, sinceMs, System.currentTimeMillis());
     }
 
     /**
  * Returns the mean bytes per second that each of the nodes received.
  */
-    private static double taken(WholeCluster cluster, List<String> nodes, Phase phase) {
+    private static double receiveRate(BenchCluster cluster, List<String> nodes, Phase phase) {
         Map<ChunkId, Integer> sizes = new HashMap<>();
         cluster.chunks().forEach(chunk -> sizes.put(chunk.chunk(), chunk.shardSizeBytes()));
-        List<NodeId> takers = nodes.stream().map(NodeId::new).toList();
+        List<NodeId> receivers = nodes.stream().map(NodeId::new).toList();
         long[] bytes = {0};
         EventFeed feed =
                 new EventFeed(cluster.kafka(), Map.of(Topics.REPAIR_EVENTS, phase.sinceMs()));
         try {
             feed.drain(entry -> {
                 if (entry.value() instanceof ShardRelocated moved
-                        && takers.contains(moved.to())
+                        && receivers.contains(moved.to())
                         && moved.atMs() >= phase.sinceMs()
                         && moved.atMs() < phase.untilMs()) {
                     bytes[0] += sizes.getOrDefault(moved.shard().chunk(), 0);
@@ -166,8 +166,8 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
         return bytes[0] * 1e3 / (phase.untilMs() - phase.sinceMs()) / nodes.size();
     }
 
-    private void print(String phase, Phase measured, double taken) {
-        PacedLoad.Result result = measured.gets();
+    private void print(String phase, Phase measured, double receivedPerSecond) {
+        OpenLoopLoad.Result result = measured.gets();
         spec.commandLine()
                 .getOut()
                 .printf(
@@ -178,6 +178,6 @@ public final class BenchRebalanceCommand implements Callable<Integer> {
                         result.p50Ns() / 1e6,
                         result.p99Ns() / 1e6,
                         result.failed(),
-                        taken / 1e6);
+                        receivedPerSecond / 1e6);
     }
 }

@@ -9,7 +9,7 @@ import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.StorageClass;
-import io.cyxcloud.infra.process.FolderTree;
+import io.cyxcloud.infra.process.DirectoryTree;
 import io.cyxcloud.perf.measure.ByteSize;
 import io.cyxcloud.perf.measure.SizeConverter;
 import io.cyxcloud.perf.s3.StoredObjects;
@@ -70,36 +70,36 @@ public final class BenchRepairCommand implements Callable<Integer> {
             defaultValue = "8",
             paramLabel = "N",
             description = "Chunks rebuilt concurrently in the direct baseline. Default: ${DEFAULT-VALUE}.")
-    int atOnce;
+    int concurrency;
 
     @Override
     public Integer call() throws Exception {
-        Path folder = Files.createTempDirectory("cyxcloud-bench");
+        Path directory = Files.createTempDirectory("cyxcloud-bench");
         int nodes = StorageClass.STANDARD.scheme().totalShards() + 2 * rounds + SPARE_NODES;
         PrintWriter err = spec.commandLine().getErr();
         Map<String, String> settings =
                 Map.of("dev.nodes", String.valueOf(nodes), "repair.grace", "1ms");
-        try (WholeCluster cluster = WholeCluster.start(folder, settings, err::println);
+        try (BenchCluster cluster = BenchCluster.start(directory, settings, err::println);
                 StoredObjects objects = cluster.objects(OBJECT_BYTES)) {
             objects.store(Math.max(1, data.bytes() / OBJECT_BYTES));
             cluster.awaitDegraded(0);
             cluster.rebalance("pause");
-            List<String> victims = inTurn(cluster.roles().nodeNames());
+            List<String> victims = failureOrder(cluster.roles().nodeNames());
             for (int round = 0; round < rounds; round++) {
-                RebuildRate plane = byItself(cluster, victims.get(2 * round));
-                RebuildRate direct = directly(cluster, victims.get(2 * round + 1));
-                print(round + 1, plane, direct);
+                RebuildRate automatic = measureAutomaticRepair(cluster, victims.get(2 * round));
+                RebuildRate direct = measureDirectRebuild(cluster, victims.get(2 * round + 1));
+                print(round + 1, automatic, direct);
             }
             return 0;
         } finally {
-            FolderTree.delete(folder);
+            DirectoryTree.delete(directory);
         }
     }
 
     /**
  * Orders the nodes so that the last node of each datacenter comes first.
  */
-    private static List<String> inTurn(List<String> nodes) {
+    private static List<String> failureOrder(List<String> nodes) {
         return nodes.stream()
                 .sorted(Comparator.comparing((String node) -> node.split("-n", 2)[1]).reversed())
                 .toList();
@@ -108,11 +108,11 @@ public final class BenchRepairCommand implements Callable<Integer> {
     /**
  * Times automatic repair from the first command to the last outcome, which excludes failure detection.
  */
-    private static RebuildRate byItself(WholeCluster cluster, String victim) throws Exception {
+    private static RebuildRate measureAutomaticRepair(BenchCluster cluster, String victim) throws Exception {
         Map<ChunkId, Integer> sizes = new HashMap<>();
         cluster.chunks().forEach(chunk -> sizes.put(chunk.chunk(), chunk.shardSizeBytes()));
         long sinceMs = System.currentTimeMillis();
-        long lost = held(cluster, victim);
+        long lost = soleCopyCount(cluster, victim);
         cluster.roles().stop(victim);
         cluster.awaitFailed(victim);
         LongSummaryStatistics times = new LongSummaryStatistics();
@@ -122,7 +122,7 @@ public final class BenchRepairCommand implements Callable<Integer> {
                         cluster.kafka(),
                         Map.of(Topics.REPAIR_COMMANDS, sinceMs, Topics.REPAIR_EVENTS, sinceMs));
         try {
-            WholeCluster.await(() -> {
+            BenchCluster.await(() -> {
                 feed.drain(entry -> {
                     switch (entry.value()) {
                         case RepairScheduled command -> times.accept(command.atMs());
@@ -143,8 +143,8 @@ public final class BenchRepairCommand implements Callable<Integer> {
                 bytes.getCount(), bytes.getSum(), (times.getMax() - times.getMin()) / 1e3);
     }
 
-    private RebuildRate directly(WholeCluster cluster, String victim) throws Exception {
-        long lost = held(cluster, victim);
+    private RebuildRate measureDirectRebuild(BenchCluster cluster, String victim) throws Exception {
+        long lost = soleCopyCount(cluster, victim);
         cluster.roles().stop(REPAIR);
         cluster.roles().stop(victim);
         cluster.awaitFailed(victim);
@@ -153,7 +153,7 @@ public final class BenchRepairCommand implements Callable<Integer> {
                 cluster.chunks().stream()
                         .filter(chunk -> !chunk.health().missing().isEmpty())
                         .toList();
-        RebuildRate rate = new DirectRebuild(cluster, atOnce).run(degraded);
+        RebuildRate rate = new DirectRebuild(cluster, concurrency).run(degraded);
         cluster.awaitDegraded(0);
         cluster.roles().start(REPAIR);
         return rate;
@@ -162,36 +162,36 @@ public final class BenchRepairCommand implements Callable<Integer> {
     /**
  * Counts the chunks with a shard that only this node holds. Copies on failed nodes are still listed and must be ignored.
  */
-    private static long held(WholeCluster cluster, String node) {
+    private static long soleCopyCount(BenchCluster cluster, String node) {
         NodeId id = new NodeId(node);
         return cluster.chunks().stream()
                 .filter(chunk -> {
-                    List<ShardLocation> there =
+                    List<ShardLocation> available =
                             chunk.shards().stream()
                                     .filter(ShardLocation::acknowledged)
                                     .filter(shard -> !cluster.hasFailed(shard.node()))
                                     .toList();
-                    return there.stream().anyMatch(shard -> isAlone(shard, id, there));
+                    return available.stream().anyMatch(shard -> isSoleCopy(shard, id, available));
                 })
                 .count();
     }
 
-    private static boolean isAlone(ShardLocation shard, NodeId node, List<ShardLocation> all) {
+    private static boolean isSoleCopy(ShardLocation shard, NodeId node, List<ShardLocation> all) {
         return shard.node().equals(node)
                 && all.stream().filter(other -> other.index() == shard.index()).count() == 1;
     }
 
-    private void print(int round, RebuildRate plane, RebuildRate direct) {
+    private void print(int round, RebuildRate automatic, RebuildRate direct) {
         PrintWriter out = spec.commandLine().getOut();
         out.printf(
                 Locale.ROOT,
                 "round %d: automatic repair %d shards, %.1f MB/s; direct rebuild %d shards, %.1f MB/s; %.0f %%%n",
                 round,
-                plane.shards(),
-                plane.megabytesPerSecond(),
+                automatic.shards(),
+                automatic.megabytesPerSecond(),
                 direct.shards(),
                 direct.megabytesPerSecond(),
-                100 * plane.megabytesPerSecond() / direct.megabytesPerSecond());
+                100 * automatic.megabytesPerSecond() / direct.megabytesPerSecond());
         out.flush();
     }
 }

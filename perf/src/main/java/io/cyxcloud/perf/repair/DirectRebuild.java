@@ -27,12 +27,12 @@ import java.util.concurrent.Future;
  * The baseline for repair throughput. It reads, decodes and writes shards like a repair agent, but with precomputed targets and no decisions, queries or log appends in between.
  */
 final class DirectRebuild {
-    private final WholeCluster cluster;
-    private final int atOnce;
+    private final BenchCluster cluster;
+    private final int concurrency;
 
-    DirectRebuild(WholeCluster cluster, int atOnce) {
+    DirectRebuild(BenchCluster cluster, int concurrency) {
         this.cluster = cluster;
-        this.atOnce = atOnce;
+        this.concurrency = concurrency;
     }
 
     /**
@@ -40,9 +40,9 @@ final class DirectRebuild {
  */
     RebuildRate run(List<ChunkLocation> degraded) throws Exception {
         List<Callable<Long>> work = new ArrayList<>();
-        try (EventLog log = new EventLog(cluster.kafka(), "bench", EventLog.Limits.PATIENT);
+        try (EventLog log = new EventLog(cluster.kafka(), "bench", EventLog.Limits.BACKGROUND);
                 ShardClient nodes = cluster.shardClient();
-                ExecutorService threads = Executors.newFixedThreadPool(atOnce)) {
+                ExecutorService threads = Executors.newFixedThreadPool(concurrency)) {
             ShardRebuilder rebuilder =
                     DataPath.rebuilder(
                             RepairConfig.of(Path.of("unused")).dataPath(),
@@ -81,10 +81,10 @@ final class DirectRebuild {
  * Picks arbitrary target nodes that hold no shard of the chunk.
  */
     private Map<Integer, NodeInfo> targets(ChunkLocation chunk) {
-        List<NodeId> taken = chunk.shards().stream().map(ShardLocation::node).toList();
+        List<NodeId> occupied = chunk.shards().stream().map(ShardLocation::node).toList();
         List<NodeInfo> free =
                 cluster.map().nodes().stream()
-                        .filter(node -> node.health().takesShards() && !taken.contains(node.id()))
+                        .filter(node -> node.health().acceptsShards() && !occupied.contains(node.id()))
                         .toList();
         Map<Integer, NodeInfo> targets = new HashMap<>();
         int first = Math.floorMod(chunk.chunk().hashCode(), free.size());

@@ -28,7 +28,7 @@ public record BenchPlan(
         int concurrency,
         int seconds,
         int warmupSeconds,
-        Mix mix,
+        OperationMix mix,
         int objectCount,
         boolean signPayload,
         boolean verify,
@@ -48,12 +48,12 @@ public record BenchPlan(
                 (scheme.equals("http") || scheme.equals("https")) && endpoint.getHost() != null,
                 "endpoint " + endpoint + ": expected http://HOST:PORT or https://HOST:PORT");
         require(BUCKET.matcher(bucket).matches(), "'" + bucket + "' is not a valid S3 bucket name");
-        within("size", sizeBytes, 0, Payload.SIZE_BYTES_MAX);
-        within("concurrency", concurrency, 1, CONCURRENCY_MAX);
-        within("seconds", seconds, 1, SECONDS_MAX);
-        within("warm-up seconds", warmupSeconds, 0, SECONDS_MAX);
-        within("objects", objectCount, 1, OBJECT_COUNT_MAX);
-        within("request timeout seconds", requestTimeoutSeconds, 1, SECONDS_MAX);
+        requireInRange("size", sizeBytes, 0, Payload.SIZE_BYTES_MAX);
+        requireInRange("concurrency", concurrency, 1, CONCURRENCY_MAX);
+        requireInRange("seconds", seconds, 1, SECONDS_MAX);
+        requireInRange("warm-up seconds", warmupSeconds, 0, SECONDS_MAX);
+        requireInRange("objects", objectCount, 1, OBJECT_COUNT_MAX);
+        requireInRange("request timeout seconds", requestTimeoutSeconds, 1, SECONDS_MAX);
     }
 
     /**
@@ -64,14 +64,14 @@ public record BenchPlan(
         return (int) Math.max(concurrency, count);
     }
 
-    private static void within(String name, long value, long least, long most) {
+    private static void requireInRange(String name, long value, long min, long max) {
         require(
-                value >= least && value <= most,
-                name + " " + value + ": expected " + least + " to " + most);
+                value >= min && value <= max,
+                name + " " + value + ": expected " + min + " to " + max);
     }
 
-    private static void require(boolean holds, String message) {
-        if (!holds) {
+    private static void require(boolean condition, String message) {
+        if (!condition) {
             throw new IllegalArgumentException(message);
         }
     }

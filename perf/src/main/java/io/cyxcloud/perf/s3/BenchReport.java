@@ -17,7 +17,7 @@ import java.util.SortedMap;
 record BenchReport(
         BenchPlan plan,
         double seconds,
-        Tally tally,
+        OperationStats tally,
         double clientCpuSeconds,
         OptionalDouble serverCpuSeconds,
         String serverNote,

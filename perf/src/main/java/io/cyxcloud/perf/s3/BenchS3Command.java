@@ -122,7 +122,7 @@ public final class BenchS3Command implements Callable<Integer> {
             paramLabel = "MIX",
             converter = MixConverter.class,
             description = "Operations: put, get or mixed (70 %% GET). Default: ${DEFAULT-VALUE}.")
-    Mix mix;
+    OperationMix mix;
 
     @Option(
             names = "--objects",
@@ -160,13 +160,13 @@ public final class BenchS3Command implements Callable<Integer> {
     @Option(names = "--json", description = "Print the report as one line of JSON.")
     boolean json;
 
-    static final class MixConverter implements ITypeConverter<Mix> {
+    static final class MixConverter implements ITypeConverter<OperationMix> {
         @Override
-        public Mix convert(String text) {
+        public OperationMix convert(String text) {
             return switch (text.toLowerCase(Locale.ROOT)) {
-                case "put" -> Mix.PUT;
-                case "get" -> Mix.GET;
-                case "mixed" -> Mix.MIXED;
+                case "put" -> OperationMix.PUT;
+                case "get" -> OperationMix.GET;
+                case "mixed" -> OperationMix.MIXED;
                 default -> throw new TypeConversionException("expected put, get or mixed");
             };
         }
@@ -175,13 +175,13 @@ public final class BenchS3Command implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (signPayload && unsignedPayload) {
-            throw wrong("--signed-payload and --unsigned-payload are mutually exclusive");
+            throw usageError("--signed-payload and --unsigned-payload are mutually exclusive");
         }
         Credentials credentials =
                 CredentialSource.find(
                                 accessKey, secretKey, System.getenv(), data.resolve("credentials"))
                         .orElseThrow(() ->
-                                wrong(
+                                usageError(
                                         "no credentials: pass --access-key and --secret-key, or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"));
         S3Bench bench;
         try {
@@ -194,12 +194,12 @@ public final class BenchS3Command implements Callable<Integer> {
                             ServerCpu.of(serverPids, endpoint),
                             this::showProgress);
         } catch (IllegalArgumentException e) {
-            throw wrong(String.valueOf(e.getMessage()));
+            throw usageError(String.valueOf(e.getMessage()));
         }
-        return runToTheEnd(bench);
+        return runAndReport(bench);
     }
 
-    private int runToTheEnd(S3Bench bench) throws InterruptedException {
+    private int runAndReport(S3Bench bench) throws InterruptedException {
         CountDownLatch reported = new CountDownLatch(1);
         Thread onInterrupt =
                 new Thread(
@@ -261,7 +261,7 @@ public final class BenchS3Command implements Callable<Integer> {
         }
     }
 
-    private ParameterException wrong(String message) {
+    private ParameterException usageError(String message) {
         return new ParameterException(spec.commandLine(), message);
     }
 

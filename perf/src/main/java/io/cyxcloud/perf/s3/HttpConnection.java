@@ -57,7 +57,7 @@ final class HttpConnection implements Closeable {
         boolean tls = endpoint.getScheme().equalsIgnoreCase("https");
         int port = endpoint.getPort() >= 0 ? endpoint.getPort() : tls ? 443 : 80;
         InetSocketAddress address = new InetSocketAddress(endpoint.getHost(), port);
-        return tls ? openSecured(endpoint.getHost(), address) : openPlain(address);
+        return tls ? openTls(endpoint.getHost(), address) : openPlain(address);
     }
 
     private static HttpConnection openPlain(InetSocketAddress address) throws IOException {
@@ -72,7 +72,7 @@ final class HttpConnection implements Closeable {
         }
     }
 
-    private static HttpConnection openSecured(String host, InetSocketAddress address)
+    private static HttpConnection openTls(String host, InetSocketAddress address)
             throws IOException {
         Socket plain = new Socket();
         try {
@@ -112,14 +112,14 @@ final class HttpConnection implements Closeable {
         IOException sendFailure = send(head, body);
         HttpResponse response;
         try {
-            response = readHead();
+            response = readResponseHeaders();
         } catch (IOException e) {
             throw sendFailure == null ? e : sendFailure;
         }
         readBody(head.startsWith("HEAD "), response, sink);
-        boolean kept =
+        boolean keepAlive =
                 !response.header("connection").orElse("").toLowerCase(Locale.ROOT).equals("close");
-        reusable = kept && sendFailure == null && reusable;
+        reusable = keepAlive && sendFailure == null && reusable;
         return response;
     }
 
@@ -157,7 +157,7 @@ final class HttpConnection implements Closeable {
         return false;
     }
 
-    private HttpResponse readHead() throws IOException {
+    private HttpResponse readResponseHeaders() throws IOException {
         HttpResponse response;
         do {
             String[] statusLine = readLine().split(" ", 3);
@@ -193,10 +193,10 @@ final class HttpConnection implements Closeable {
                 .equals("chunked")) {
             readChunks(sink);
         } else if (length != null) {
-            pass(parseLong(length, 10), sink);
+            readInto(parseLong(length, 10), sink);
         } else {
             reusable = false;
-            passToEnd(sink);
+            readToEnd(sink);
         }
     }
 
@@ -206,7 +206,7 @@ final class HttpConnection implements Closeable {
             if (sizeBytes == 0) {
                 break;
             }
-            pass(sizeBytes, sink);
+            readInto(sizeBytes, sink);
             if (!readLine().isEmpty()) {
                 throw new IOException("malformed chunk");
             }
@@ -214,10 +214,10 @@ final class HttpConnection implements Closeable {
         for (String trailer = readLine(); !trailer.isEmpty(); trailer = readLine()) {}
     }
 
-    private void pass(long sizeBytes, BodySink sink) throws IOException {
+    private void readInto(long sizeBytes, BodySink sink) throws IOException {
         long missingBytes = sizeBytes;
         while (missingBytes > 0) {
-            require();
+            requireData();
             int count = (int) Math.min(missingBytes, received.remaining());
             sink.accept(received.slice(received.position(), count));
             received.position(received.position() + count);
@@ -225,7 +225,7 @@ final class HttpConnection implements Closeable {
         }
     }
 
-    private void passToEnd(BodySink sink) throws IOException {
+    private void readToEnd(BodySink sink) throws IOException {
         do {
             sink.accept(received.slice());
             received.position(received.limit());
@@ -235,7 +235,7 @@ final class HttpConnection implements Closeable {
     private String readLine() throws IOException {
         StringBuilder line = new StringBuilder(64);
         while (true) {
-            require();
+            requireData();
             char next = (char) (received.get() & 0xFF);
             if (next == '\n') {
                 return line.toString();
@@ -249,7 +249,7 @@ final class HttpConnection implements Closeable {
         }
     }
 
-    private void require() throws IOException {
+    private void requireData() throws IOException {
         if (!received.hasRemaining() && !fill()) {
             throw new EOFException("the server closed the connection before the response was complete");
         }

@@ -43,7 +43,7 @@ final class S3Bench {
     private final ServerCpu server;
     private final Consumer<String> progress;
     private final Payload payload;
-    private final CountDownLatch stopAsked = new CountDownLatch(1);
+    private final CountDownLatch stopRequested = new CountDownLatch(1);
 
     /**
  * Creates a run.
@@ -68,7 +68,7 @@ final class S3Bench {
  * Ends the run early. {@link #run} then returns the results so far.
  */
     void stop() {
-        stopAsked.countDown();
+        stopRequested.countDown();
     }
 
     /**
@@ -76,60 +76,60 @@ final class S3Bench {
  * @throws IOException if the bucket or the objects to read cannot be created
  */
     BenchReport run() throws IOException, InterruptedException {
-        boolean bucketIsOurs;
+        boolean createdBucket;
         try (S3Session session = session()) {
-            bucketIsOurs = session.createBucket();
+            createdBucket = session.createBucket();
         }
         long preparedCount = 0;
-        Crew load = new Crew(plan.concurrency(), this::session, Long.MAX_VALUE, this::operate);
+        BenchWorkerPool load = new BenchWorkerPool(plan.concurrency(), this::session, Long.MAX_VALUE, this::operate);
         try {
             if (plan.mix().reads()) {
                 preparedCount = plan.objectCount();
                 prepare();
             }
-            return measured(load);
+            return measure(load);
         } finally {
             if (!plan.keep()) {
-                clean(preparedCount, load.begun(), bucketIsOurs);
+                clean(preparedCount, load.startedCount(), createdBucket);
             }
         }
     }
 
     private void prepare() throws IOException, InterruptedException {
-        Crew crew = new Crew(plan.concurrency(), this::session, plan.objectCount(), this::store);
-        crew.start();
+        BenchWorkerPool workers = new BenchWorkerPool(plan.concurrency(), this::session, plan.objectCount(), this::store);
+        workers.start();
         long limitNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PREPARE_MS_MAX);
-        while (!crew.await(TICK_MS)
-                && crew.failedCount() == 0
-                && stopAsked.getCount() > 0
+        while (!workers.await(TICK_MS)
+                && workers.failedCount() == 0
+                && stopRequested.getCount() > 0
                 && System.nanoTime() < limitNs) {
-            watch(crew, "preparing", 0);
+            checkProgress(workers, "preparing", 0);
         }
-        finish(crew);
-        if (stopAsked.getCount() > 0 && crew.doneCount() < plan.objectCount()) {
-            throw new IOException("could not store the objects to read: " + crew.tally().errors());
+        finish(workers);
+        if (stopRequested.getCount() > 0 && workers.doneCount() < plan.objectCount()) {
+            throw new IOException("could not store the objects to read: " + workers.tally().errors());
         }
     }
 
-    private BenchReport measured(Crew crew) throws InterruptedException {
-        crew.start();
-        tick(crew, "warm-up", plan.warmupSeconds());
+    private BenchReport measure(BenchWorkerPool workers) throws InterruptedException {
+        workers.start();
+        runPhase(workers, "warm-up", plan.warmupSeconds());
         OptionalDouble serverBefore = server.seconds();
         double clientBefore = clientCpuSeconds();
         long startNs = System.nanoTime();
-        crew.measure(true);
-        tick(crew, plan.mix().name().toLowerCase(java.util.Locale.ROOT), plan.seconds());
-        crew.measure(false);
+        workers.measure(true);
+        runPhase(workers, plan.mix().name().toLowerCase(java.util.Locale.ROOT), plan.seconds());
+        workers.measure(false);
         double seconds = (System.nanoTime() - startNs) / 1e9;
         double clientAfter = clientCpuSeconds();
         OptionalDouble serverAfter = server.seconds();
-        boolean complete = stopAsked.getCount() > 0;
-        finish(crew);
+        boolean complete = stopRequested.getCount() > 0;
+        finish(workers);
         boolean known = serverBefore.isPresent() && serverAfter.isPresent();
         return new BenchReport(
                 plan,
                 seconds,
-                crew.tally(),
+                workers.tally(),
                 clientAfter - clientBefore,
                 known
                         ? OptionalDouble.of(serverAfter.getAsDouble() - serverBefore.getAsDouble())
@@ -141,24 +141,24 @@ final class S3Bench {
     /**
  * Lets the workers run for the given time, and reports progress every second.
  */
-    private void tick(Crew crew, String phase, int seconds) throws InterruptedException {
+    private void runPhase(BenchWorkerPool workers, String phase, int seconds) throws InterruptedException {
         long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        long before = crew.doneCount();
-        for (long leftNs = endNs - System.nanoTime();
-                leftNs > 0;
-                leftNs = endNs - System.nanoTime()) {
-            long waitNs = Math.min(leftNs, TimeUnit.MILLISECONDS.toNanos(TICK_MS));
-            if (stopAsked.await(waitNs, TimeUnit.NANOSECONDS)) {
+        long before = workers.doneCount();
+        for (long remainingNs = endNs - System.nanoTime();
+                remainingNs > 0;
+                remainingNs = endNs - System.nanoTime()) {
+            long waitNs = Math.min(remainingNs, TimeUnit.MILLISECONDS.toNanos(TICK_MS));
+            if (stopRequested.await(waitNs, TimeUnit.NANOSECONDS)) {
                 return;
             }
-            watch(crew, phase, before);
-            before = crew.doneCount();
+            checkProgress(workers, phase, before);
+            before = workers.doneCount();
         }
     }
 
-    private void watch(Crew crew, String phase, long before) {
-        crew.cancelOlderThan(TimeUnit.SECONDS.toNanos(plan.requestTimeoutSeconds()));
-        long count = crew.doneCount() - before;
+    private void checkProgress(BenchWorkerPool workers, String phase, long before) {
+        workers.cancelOlderThan(TimeUnit.SECONDS.toNanos(plan.requestTimeoutSeconds()));
+        long count = workers.doneCount() - before;
         progress.accept(
                 String.format(
                         java.util.Locale.ROOT,
@@ -169,17 +169,17 @@ final class S3Bench {
                         before == 0 && phase.equals("preparing")
                                 ? " stored"
                                 : " in the last second",
-                        crew.failedCount()));
+                        workers.failedCount()));
     }
 
     /**
  * Waits a bounded time for in-flight requests, then aborts them so that all sessions close.
  */
-    private static void finish(Crew crew) throws InterruptedException {
-        crew.stop();
-        if (!crew.await(DRAIN_MS_MAX)) {
-            crew.abort();
-            var _ = crew.await(ABORT_MS_MAX);
+    private static void finish(BenchWorkerPool workers) throws InterruptedException {
+        workers.stop();
+        if (!workers.await(DRAIN_MS_MAX)) {
+            workers.abort();
+            var _ = workers.await(ABORT_MS_MAX);
         }
     }
 
@@ -203,11 +203,11 @@ final class S3Bench {
         session.put(key, new ByteBuffer[] {payload.prefixOf(index), payload.rest()}, hash);
     }
 
-    private void clean(long getCount, long operationCount, boolean bucketIsOurs)
+    private void clean(long getCount, long operationCount, boolean createdBucket)
             throws InterruptedException {
         List<List<String>> batches = batches(getCount, operationCount);
-        Crew crew =
-                new Crew(
+        BenchWorkerPool workers =
+                new BenchWorkerPool(
                         DELETE_CONCURRENCY,
                         this::session,
                         batches.size(),
@@ -215,23 +215,23 @@ final class S3Bench {
                             session.delete(batches.get((int) number));
                             return false;
                         });
-        crew.start();
-        if (!crew.await(CLEAN_MS_MAX)) {
-            crew.abort();
-            var _ = crew.await(ABORT_MS_MAX);
+        workers.start();
+        if (!workers.await(CLEAN_MS_MAX)) {
+            workers.abort();
+            var _ = workers.await(ABORT_MS_MAX);
         }
-        String left = "";
-        if (crew.doneCount() < batches.size()) {
-            left = "objects under " + plan.keyPrefix();
-        } else if (bucketIsOurs) {
+        String leftover = "";
+        if (workers.doneCount() < batches.size()) {
+            leftover = "objects under " + plan.keyPrefix();
+        } else if (createdBucket) {
             try (S3Session session = session()) {
                 session.deleteBucket();
             } catch (IOException e) {
-                left = "the bucket";
+                leftover = "the bucket";
             }
         }
-        if (!left.isEmpty()) {
-            progress.accept("could not remove " + left + " in " + plan.bucket());
+        if (!leftover.isEmpty()) {
+            progress.accept("could not remove " + leftover + " in " + plan.bucket());
         }
     }
 

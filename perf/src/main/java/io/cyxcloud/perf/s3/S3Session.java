@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Sends a benchmark's path-style S3 requests over one lazily opened connection. One thread uses the session; any thread may {@link #abort} it. The benchmark generates its own keys, so they need no percent-encoding.
  */
 final class S3Session implements Closeable {
-    private static final int ANSWER_BYTES_MAX = 1 << 20;
+    private static final int RESPONSE_BYTES_MAX = 1 << 20;
     private static final int ERROR_BYTES_SHOWN_MAX = 1 << 10;
     private static final ByteBuffer[] NO_BODY = {};
 
@@ -102,7 +102,7 @@ final class S3Session implements Closeable {
         headers.put("content-md5", md5(body));
         headers.put("content-type", "application/xml");
         String hash = RequestSigner.sha256(body);
-        String answer =
+        String response =
                 request(
                         "POST",
                         bucketPath,
@@ -110,8 +110,8 @@ final class S3Session implements Closeable {
                         headers,
                         new ByteBuffer[] {ByteBuffer.wrap(body)},
                         hash);
-        if (answer.contains("<Error>")) {
-            throw new S3Failure("delete rejected", answer);
+        if (response.contains("<Error>")) {
+            throw new S3Failure("delete rejected", response);
         }
     }
 
@@ -123,9 +123,9 @@ final class S3Session implements Closeable {
             ByteBuffer[] body,
             String payloadHash)
             throws IOException {
-        StringBuilder answer = new StringBuilder();
-        exchange(method, path, query, headers, body, payloadHash, part -> append(answer, part));
-        return answer.toString();
+        StringBuilder response = new StringBuilder();
+        exchange(method, path, query, headers, body, payloadHash, part -> append(response, part));
+        return response.toString();
     }
 
     private void exchange(
@@ -137,7 +137,7 @@ final class S3Session implements Closeable {
             String payloadHash,
             BodySink sink)
             throws IOException {
-        String head = headOf(method, path, query, headers, sizeOf(body), payloadHash);
+        String head = formatHeaders(method, path, query, headers, sizeOf(body), payloadHash);
         // Keep the first bytes, which contain the error code if the request failed.
         StringBuilder start = new StringBuilder();
         HttpResponse response =
@@ -147,18 +147,18 @@ final class S3Session implements Closeable {
                                 body,
                                 part -> {
                                     if (start.isEmpty()) {
-                                        append(start, part.slice().limit(firstOf(part)));
+                                        append(start, part.slice().limit(errorPrefixLength(part)));
                                     }
                                     sink.accept(part);
                                 });
         if (!response.isSuccess()) {
             throw new S3Failure(
-                    ("HTTP " + response.status() + " " + codeIn(start)).strip(),
+                    ("HTTP " + response.status() + " " + errorCode(start)).strip(),
                     method + " " + path + ": HTTP " + response.status() + " " + start);
         }
     }
 
-    private String headOf(
+    private String formatHeaders(
             String method,
             String path,
             String query,
@@ -182,9 +182,9 @@ final class S3Session implements Closeable {
     }
 
     private HttpConnection connected() throws IOException {
-        HttpConnection known = connection;
-        if (known != null && known.isReusable()) {
-            return known;
+        HttpConnection current = connection;
+        if (current != null && current.isReusable()) {
+            return current;
         }
         reset();
         HttpConnection fresh = HttpConnection.open(endpoint);
@@ -198,18 +198,18 @@ final class S3Session implements Closeable {
 
     /** Closes the connection; the next request opens another. */
     void reset() throws IOException {
-        HttpConnection known = connection;
+        HttpConnection current = connection;
         connection = null;
-        if (known != null) {
-            known.close();
+        if (current != null) {
+            current.close();
         }
     }
 
     /** Fails the request in progress, from any thread. */
     void cancelRequest() throws IOException {
-        HttpConnection known = connection;
-        if (known != null) {
-            known.close();
+        HttpConnection current = connection;
+        if (current != null) {
+            current.close();
         }
     }
 
@@ -227,21 +227,21 @@ final class S3Session implements Closeable {
     /**
  * Returns the S3 error code in an XML error response, or an empty string.
  */
-    static String codeIn(CharSequence answer) {
-        String text = answer.toString();
+    static String errorCode(CharSequence response) {
+        String text = response.toString();
         int start = text.indexOf("<Code>");
         int end = text.indexOf("</Code>", start + 1);
         return start < 0 || end < 0 ? "" : text.substring(start + "<Code>".length(), end);
     }
 
     private static void append(StringBuilder text, ByteBuffer part) throws IOException {
-        if (text.length() + part.remaining() > ANSWER_BYTES_MAX) {
-            throw new IOException("the response is larger than " + ANSWER_BYTES_MAX + " bytes");
+        if (text.length() + part.remaining() > RESPONSE_BYTES_MAX) {
+            throw new IOException("the response is larger than " + RESPONSE_BYTES_MAX + " bytes");
         }
         text.append(UTF_8.decode(part.slice()));
     }
 
-    private static int firstOf(ByteBuffer part) {
+    private static int errorPrefixLength(ByteBuffer part) {
         return Math.min(ERROR_BYTES_SHOWN_MAX, part.remaining());
     }
 

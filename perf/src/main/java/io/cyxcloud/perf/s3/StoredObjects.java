@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 public final class StoredObjects implements Closeable {
     private static final String BUCKET = "bench";
     private static final long STORE_MS_MAX = 600_000;
-    private static final int AT_ONCE = 8;
+    private static final int CONCURRENCY = 8;
 
     private final URI endpoint;
     private final RequestSigner signer;
@@ -38,7 +38,7 @@ public final class StoredObjects implements Closeable {
         try (S3Session session = session()) {
             var _ = session.createBucket();
         }
-        Crew crew = new Crew(AT_ONCE, this::session, objectCount, this::put);
+        BenchWorkerPool crew = new BenchWorkerPool(CONCURRENCY, this::session, objectCount, this::put);
         crew.start();
         if (!crew.await(STORE_MS_MAX) || crew.failedCount() > 0) {
             crew.abort();
@@ -51,8 +51,8 @@ public final class StoredObjects implements Closeable {
  * Reads one object. The number is taken modulo the object count.
  */
     public void get(long number) {
-        S3Session known = idle.poll();
-        S3Session session = known == null ? session() : known;
+        S3Session pooled = idle.poll();
+        S3Session session = pooled == null ? session() : pooled;
         long index = number % count;
         try {
             session.get(key(index), new BodyCheck(payload, index, false));

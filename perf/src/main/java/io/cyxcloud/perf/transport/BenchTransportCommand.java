@@ -1,8 +1,8 @@
 package io.cyxcloud.perf.transport;
 
 import io.cyxcloud.events.value.TlsFiles;
-import io.cyxcloud.infra.pki.ClusterAuthority;
-import io.cyxcloud.infra.process.FolderTree;
+import io.cyxcloud.infra.pki.CertificateAuthority;
+import io.cyxcloud.infra.process.DirectoryTree;
 import io.cyxcloud.perf.measure.ByteSize;
 import io.cyxcloud.shardstore.client.Transport;
 import io.cyxcloud.shardstore.protocol.Frame;
@@ -91,9 +91,9 @@ public final class BenchTransportCommand implements Callable<Integer> {
         } catch (IllegalArgumentException | ArithmeticException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }
-        Path folder = Files.createTempDirectory("cyxcloud-bench");
+        Path directory = Files.createTempDirectory("cyxcloud-bench");
         try {
-            ClusterAuthority authority = ClusterAuthority.create(folder, Clock.systemUTC());
+            CertificateAuthority authority = CertificateAuthority.create(directory, Clock.systemUTC());
             TlsFiles node = issue(authority, PeerRole.NODE, ShardLoad.NODE.value());
             TlsFiles gateway = issue(authority, PeerRole.GATEWAY, "bench");
             for (Load each : loads) {
@@ -104,7 +104,7 @@ public final class BenchTransportCommand implements Callable<Integer> {
             }
             return 0;
         } finally {
-            FolderTree.delete(folder);
+            DirectoryTree.delete(directory);
         }
     }
 
@@ -123,11 +123,11 @@ public final class BenchTransportCommand implements Callable<Integer> {
             Transport transport, boolean puts, int sizeBytes, TlsFiles node, TlsFiles gateway)
             throws Exception {
         ServerTransports listening =
-                new ServerTransports(true, datagramBytes, Frame.Hello.VERSION_NOW);
+                new ServerTransports(true, datagramBytes, Frame.Hello.VERSION_CURRENT);
         return new ShardLoad(transport, puts, sizeBytes, listening, node, gateway);
     }
 
-    private static TlsFiles issue(ClusterAuthority authority, PeerRole role, String name)
+    private static TlsFiles issue(CertificateAuthority authority, PeerRole role, String name)
             throws Exception {
         return authority.issue(new PeerIdentity(role, name), List.of());
     }

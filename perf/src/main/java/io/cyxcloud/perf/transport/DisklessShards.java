@@ -64,6 +64,6 @@ final class DisklessShards implements ShardHandler {
     @Override
     public CompletableFuture<NodeReport> health(int requestsInFlight) {
         return CompletableFuture.completedFuture(
-                new NodeReport(NodeReport.Level.SOUND, "", requestsInFlight, 0, 0));
+                new NodeReport(NodeReport.Level.HEALTHY, "", requestsInFlight, 0, 0));
     }
 }

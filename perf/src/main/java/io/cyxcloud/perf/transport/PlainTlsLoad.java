@@ -44,7 +44,7 @@ final class PlainTlsLoad implements TransportLoad {
                                 initializer(channel ->
                                         channel.pipeline()
                                                 .addLast(accepting.newHandler(channel.alloc()))
-                                                .addLast(new Counting(sizeBytes))))
+                                                .addLast(new ByteCountingHandler(sizeBytes))))
                         .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                         .syncUninterruptibly()
                         .channel();
@@ -57,7 +57,7 @@ final class PlainTlsLoad implements TransportLoad {
                                 initializer(channel ->
                                         channel.pipeline()
                                                 .addLast(connecting.newHandler(channel.alloc()))
-                                                .addLast(new Answers())))
+                                                .addLast(new ResponseHandler())))
                         .connect(server.localAddress())
                         .syncUninterruptibly()
                         .channel();
@@ -70,13 +70,13 @@ final class PlainTlsLoad implements TransportLoad {
 
     @Override
     public CompletableFuture<?> request() {
-        CompletableFuture<Void> answer = new CompletableFuture<>();
+        CompletableFuture<Void> response = new CompletableFuture<>();
         client.eventLoop()
                 .execute(() -> {
-                    waiting.add(answer);
+                    waiting.add(response);
                     var _ = client.writeAndFlush(payload.retainedDuplicate(), client.voidPromise());
                 });
-        return answer;
+        return response;
     }
 
     @Override
@@ -98,11 +98,11 @@ final class PlainTlsLoad implements TransportLoad {
         };
     }
 
-    private static final class Counting extends SimpleChannelInboundHandler<ByteBuf> {
+    private static final class ByteCountingHandler extends SimpleChannelInboundHandler<ByteBuf> {
         private final int sizeBytes;
         private long received;
 
-        private Counting(int sizeBytes) {
+        private ByteCountingHandler(int sizeBytes) {
             this.sizeBytes = sizeBytes;
         }
 
@@ -110,16 +110,16 @@ final class PlainTlsLoad implements TransportLoad {
         protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
             long before = received / sizeBytes;
             received += bytes.readableBytes();
-            for (long answers = received / sizeBytes - before; answers > 0; answers--) {
+            for (long responses = received / sizeBytes - before; responses > 0; responses--) {
                 var _ = context.writeAndFlush(context.alloc().buffer(1).writeByte(1));
             }
         }
     }
 
-    private final class Answers extends SimpleChannelInboundHandler<ByteBuf> {
+    private final class ResponseHandler extends SimpleChannelInboundHandler<ByteBuf> {
         @Override
         protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
-            for (int answers = bytes.readableBytes(); answers > 0; answers--) {
+            for (int responses = bytes.readableBytes(); responses > 0; responses--) {
                 CompletableFuture<Void> next = waiting.poll();
                 if (next != null) {
                     next.complete(null);

@@ -19,7 +19,7 @@ final class TransportRun {
  * @param megabytesPerSecond payload throughput, in 10^6 bytes per second
  * @param cpuSecondsPerGibibyte process CPU time, including client, server, JIT and garbage collector
  * @param medianMicros the median request latency
- * @param highMicros the 99th percentile of the request latency
+ * @param p99Micros the 99th percentile of the request latency
  */
     record Result(
             String name,
@@ -27,7 +27,7 @@ final class TransportRun {
             double requestsPerSecond,
             double cpuSecondsPerGibibyte,
             long medianMicros,
-            long highMicros) {
+            long p99Micros) {
         @Override
         public String toString() {
             return "%-38s %7.0f MB/s %8.0f/s  %6.2f CPU s/GiB  p50 %5d us  p99 %6d us"
@@ -37,14 +37,14 @@ final class TransportRun {
                             requestsPerSecond,
                             cpuSecondsPerGibibyte,
                             medianMicros,
-                            highMicros);
+                            p99Micros);
         }
     }
 
     private final TransportLoad load;
     private final TransportPlan plan;
     private final AtomicLong requests = new AtomicLong();
-    private final CompletableFuture<Void> over = new CompletableFuture<>();
+    private final CompletableFuture<Void> finished = new CompletableFuture<>();
     private final long[] latenciesNanos = new long[1 << 20];
     private final AtomicLong inFlight = new AtomicLong();
     private volatile boolean ending;
@@ -74,7 +74,7 @@ final class TransportRun {
         double cpuSeconds = (process.getProcessCpuTime() - startCpuNanos) / 1e9;
         double seconds = (System.nanoTime() - startNanos) / 1e9;
         ending = true;
-        over.get(DRAIN_SECONDS_MAX, TimeUnit.SECONDS);
+        finished.get(DRAIN_SECONDS_MAX, TimeUnit.SECONDS);
         double bytes = (double) count * plan.sizeBytes();
         int kept = (int) Math.min(count, latenciesNanos.length);
         int from = (int) Math.min(startRequests, latenciesNanos.length - kept);
@@ -95,10 +95,10 @@ final class TransportRun {
                 load.request()
                         .whenComplete((_, failure) -> {
                             if (failure != null) {
-                                over.completeExceptionally(failure);
+                                finished.completeExceptionally(failure);
                             } else if (ending) {
                                 if (inFlight.decrementAndGet() == 0) {
-                                    over.complete(null);
+                                    finished.complete(null);
                                 }
                             } else {
                                 long slot = requests.getAndIncrement();

@@ -42,60 +42,60 @@ class ArchitectureTest {
                     .importPackages("io.cyxcloud");
 
     @TestFactory
-    Stream<DynamicTest> arrowsBetweenModules() {
+    Stream<DynamicTest> moduleDependencies() {
         return tests(
-                Rule.arrows(EVENTS, List.of()),
-                Rule.arrows(SHARDS, List.of(EVENTS)),
-                Rule.arrows(
+                ArchitectureRule.dependsOnlyOn(EVENTS, List.of()),
+                ArchitectureRule.dependsOnlyOn(SHARDS, List.of(EVENTS)),
+                ArchitectureRule.dependsOnlyOn(
                         INGEST,
                         List.of(
                                 EVENTS,
                                 "io.cyxcloud.shardstore.protocol..",
                                 "io.cyxcloud.shardstore.hash..",
                                 "io.cyxcloud.shardstore.client..")),
-                Rule.arrows(PLACEMENT, List.of(EVENTS)),
-                Rule.arrows(
+                ArchitectureRule.dependsOnlyOn(PLACEMENT, List.of(EVENTS)),
+                ArchitectureRule.dependsOnlyOn(
                         REPAIR,
                         List.of(EVENTS, INGEST, "io.cyxcloud.placement.core..", PLACEMENT_CLIENT)),
-                Rule.arrows(S3, List.of(EVENTS, INGEST, PLACEMENT_CLIENT)),
-                Rule.arrows(INFRA, List.of(EVENTS, SHARDS, INGEST, PLACEMENT, REPAIR, S3)),
-                Rule.arrows(PERF, List.of(EVENTS, SHARDS, INGEST, PLACEMENT, REPAIR, S3, INFRA)));
+                ArchitectureRule.dependsOnlyOn(S3, List.of(EVENTS, INGEST, PLACEMENT_CLIENT)),
+                ArchitectureRule.dependsOnlyOn(INFRA, List.of(EVENTS, SHARDS, INGEST, PLACEMENT, REPAIR, S3)),
+                ArchitectureRule.dependsOnlyOn(PERF, List.of(EVENTS, SHARDS, INGEST, PLACEMENT, REPAIR, S3, INFRA)));
     }
 
     @TestFactory
     Stream<DynamicTest> purePackages() {
         return tests(
-                Rule.pure("io.cyxcloud.events.value.."),
-                Rule.pure("io.cyxcloud.events.object.."),
-                Rule.pure("io.cyxcloud.events.checksum.."),
-                Rule.pure("io.cyxcloud.events.notification.."),
-                Rule.pure("io.cyxcloud.events.bucket.."),
-                Rule.pure("io.cyxcloud.events.chunk.."),
-                Rule.pure("io.cyxcloud.events.integrity.."),
-                Rule.pure("io.cyxcloud.events.node.."),
-                Rule.pure("io.cyxcloud.events.repair.."),
-                Rule.pure("io.cyxcloud.shardstore.hash.."),
-                Rule.pure("io.cyxcloud.ingest.core.."),
-                Rule.pure("io.cyxcloud.placement.core.."),
-                Rule.pure("io.cyxcloud..core.."));
+                ArchitectureRule.pure("io.cyxcloud.events.value.."),
+                ArchitectureRule.pure("io.cyxcloud.events.object.."),
+                ArchitectureRule.pure("io.cyxcloud.events.checksum.."),
+                ArchitectureRule.pure("io.cyxcloud.events.notification.."),
+                ArchitectureRule.pure("io.cyxcloud.events.bucket.."),
+                ArchitectureRule.pure("io.cyxcloud.events.chunk.."),
+                ArchitectureRule.pure("io.cyxcloud.events.integrity.."),
+                ArchitectureRule.pure("io.cyxcloud.events.node.."),
+                ArchitectureRule.pure("io.cyxcloud.events.repair.."),
+                ArchitectureRule.pure("io.cyxcloud.shardstore.hash.."),
+                ArchitectureRule.pure("io.cyxcloud.ingest.core.."),
+                ArchitectureRule.pure("io.cyxcloud.placement.core.."),
+                ArchitectureRule.pure("io.cyxcloud..core.."));
     }
 
     @TestFactory
-    Stream<DynamicTest> foreignTypesStayBehindTheirBorders() {
+    Stream<DynamicTest> libraryTypesStayInTheirPackages() {
         return tests(
-                Rule.confined(ALL, List.of(AVRO), List.of(AVRO, "io.cyxcloud.events.codec..")),
-                Rule.confined(
+                ArchitectureRule.confined(ALL, List.of(AVRO), List.of(AVRO, "io.cyxcloud.events.codec..")),
+                ArchitectureRule.confined(
                         ALL,
                         List.of("io.vertx.."),
                         List.of(
                                 "io.cyxcloud..http..",
                                 "io.cyxcloud.placement.query..",
                                 PLACEMENT_CLIENT)),
-                Rule.confined(
+                ArchitectureRule.confined(
                         ALL,
                         List.of("java.sql..", "org.flywaydb.."),
                         List.of("io.cyxcloud.placement.projection")),
-                Rule.confined(
+                ArchitectureRule.confined(
                         ALL,
                         List.of("org.rocksdb.."),
                         List.of("io.cyxcloud..disk..", "io.cyxcloud..streams..")));
@@ -121,18 +121,18 @@ class ArchitectureTest {
 
     @TestFactory
     Stream<DynamicTest> namesAndNulls() {
-        return tests(Rule.named(ALL), Rule.nullMarked(ALL, AVRO));
+        return tests(ArchitectureRule.named(ALL), ArchitectureRule.nullMarked(ALL, AVRO));
     }
 
-    private static Stream<DynamicTest> tests(Rule... rules) {
+    private static Stream<DynamicTest> tests(ArchitectureRule... rules) {
         List<DynamicTest> tests = new ArrayList<>();
-        for (Rule rule : rules) {
+        for (ArchitectureRule rule : rules) {
             tests.add(DynamicTest.dynamicTest(rule.name(), () -> check(rule)));
         }
         return tests.stream();
     }
 
-    private static void check(Rule rule) {
+    private static void check(ArchitectureRule rule) {
         for (String pattern : rule.mustExist()) {
             assertThat(CLASSES.stream().anyMatch(resideInAPackage(pattern)))
                     .as("a class in " + pattern)

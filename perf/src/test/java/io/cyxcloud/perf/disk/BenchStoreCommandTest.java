@@ -62,7 +62,7 @@ final class BenchStoreCommandTest {
     }
 
     @Test
-    void refusesAFolderThatExists() {
+    void rejectsExistingDirectory() {
         temp.resolve("bench").toFile().mkdir();
 
         assertThat(run()).isEqualTo(2);
@@ -73,18 +73,18 @@ final class BenchStoreCommandTest {
  * The design target for 410 KiB shards is at least 80% of the sequential writer's throughput and a write amplification of at most 1.05. The stores alternate and the best round counts. The test requires only half of the throughput target, to tolerate a busy machine; {@code bench store} measures the exact ratio.
  */
     @Test
-    void keepsUpWithAPlainWriterAndWritesLittleMore() throws Exception {
+    void meetsThroughputAndWriteAmplificationTargets() throws Exception {
         ShardSource source = new ShardSource(410 << 10);
-        double share = 0;
+        double ratio = 0;
         double amplification = Double.MAX_VALUE;
-        for (int round = 0; round < 4 && (share < 0.8 || amplification > 1.05); round++) {
+        for (int round = 0; round < 4 && (ratio < 0.8 || amplification > 1.05); round++) {
             StoreRun.Result engine = write(StoreTarget.Kind.ENGINE, source, round);
             StoreRun.Result plain = write(StoreTarget.Kind.SEQUENTIAL, source, round);
-            share = Math.max(share, engine.megabytesPerSecond() / plain.megabytesPerSecond());
+            ratio = Math.max(ratio, engine.megabytesPerSecond() / plain.megabytesPerSecond());
             amplification = Math.min(amplification, engine.writeAmplification());
         }
-        System.out.printf("engine / plain writer: %.2f, written: %.3f%n", share, amplification);
-        assertThat(share).isGreaterThan(0.4);
+        System.out.printf("engine / plain writer: %.2f, written: %.3f%n", ratio, amplification);
+        assertThat(ratio).isGreaterThan(0.4);
         assertThat(amplification).isLessThanOrEqualTo(1.05);
     }
 

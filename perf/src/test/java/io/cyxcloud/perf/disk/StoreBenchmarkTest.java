@@ -14,7 +14,7 @@ import org.openjdk.jmh.runner.options.VerboseMode;
  * Checks that JMH finds the benchmark and that each operation runs. It does not check the results.
  */
 final class StoreBenchmarkTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void jmhRunsEachOperation() throws Exception {
@@ -25,7 +25,7 @@ final class StoreBenchmarkTest {
                                         .include(StoreBenchmark.class.getName())
                                         .param("store", "ENGINE")
                                         .param("shardBytes", "4096")
-                                        .param("directory", folder.toString())
+                                        .param("directory", directory.toString())
                                         .threads(2)
                                         .warmupIterations(0)
                                         .measurementIterations(1)
@@ -38,6 +38,6 @@ final class StoreBenchmarkTest {
         assertThat(results)
                 .extracting(result -> result.getPrimaryResult().getLabel())
                 .containsExactlyInAnyOrder("get", "put", "range");
-        assertThat(folder).isEmptyDirectory();
+        assertThat(directory).isEmptyDirectory();
     }
 }

@@ -11,7 +11,7 @@ import picocli.CommandLine;
 
 class BenchFoldCommandTest {
     @Test
-    void everyRoundIsALine() {
+    void printsOneLinePerRound() {
         StringWriter out = new StringWriter();
         CommandLine line = new CommandLine(new BenchCommand());
         line.setOut(new PrintWriter(out, true));
@@ -25,7 +25,7 @@ class BenchFoldCommandTest {
     }
 
     @Test
-    void aMissedFloorFailsTheCheck() {
+    void missedTargetFailsCheck() {
         StringWriter out = new StringWriter();
         CommandLine line = new CommandLine(new BenchCommand());
         line.setOut(new PrintWriter(out, true));

@@ -28,7 +28,7 @@ class BenchKernelsCommandTest {
     }
 
     @Test
-    void everyKernelRunsAndHasANameOfItsOwn() {
+    void everyKernelRunsAndHasUniqueId() {
         List<KernelCase> cases = KernelCatalogue.cases();
         assertThat(cases).extracting(KernelCase::id).doesNotHaveDuplicates();
         for (KernelCase kernel : cases) {
@@ -64,7 +64,7 @@ class BenchKernelsCommandTest {
     }
 
     @Test
-    void listsNamesAndRefusesOthers() {
+    void listsKernelsAndRejectsUnknownFilter() {
         assertThat(run("--list", "--filter=encrypt")).isZero();
         assertThat(out.toString())
                 .isEqualTo("aes-256-gcm-encrypt/64-kib/jdk" + System.lineSeparator());

@@ -18,9 +18,9 @@ class CodingTaskTest {
     @EnumSource
     void baselineGivesTheSameBytes(CodingTask task) {
         ReedSolomon code = ReedSolomon.of(10, 4, Coder.scalar());
-        byte[][] shards = Content.arrays(14, SHARD_BYTES);
-        byte[][] others = Content.arrays(14, SHARD_BYTES);
-        MemorySegment[] segments = Content.segmentsOf(shards);
+        byte[][] shards = KernelInput.arrays(14, SHARD_BYTES);
+        byte[][] others = KernelInput.arrays(14, SHARD_BYTES);
+        MemorySegment[] segments = KernelInput.segmentsOf(shards);
         task.prepare(code, segments).run();
         task.baseline(code, others).run();
         assertThat(shards).isDeepEqualTo(others);

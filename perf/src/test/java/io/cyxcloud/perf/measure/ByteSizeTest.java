@@ -25,7 +25,7 @@ class ByteSizeTest {
     }
 
     @Test
-    void refusesWhatIsNoSize() {
+    void rejectsInvalidSizes() {
         for (String text : new String[] {"", "-1", "MiB", "1 2", "1XB", "1e9"}) {
             assertThatThrownBy(() -> ByteSize.parse(text))
                     .as(text)

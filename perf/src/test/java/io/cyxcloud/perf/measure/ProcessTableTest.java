@@ -26,7 +26,7 @@ class ProcessTableTest {
     }
 
     @Test
-    void refusesALineThatIsNone() {
+    void rejectsMalformedStatLine() {
         assertThatThrownBy(() -> ProcStat.parse("42 bash S 7"))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> ProcStat.parse("42 (bash) S 7"))
@@ -34,7 +34,7 @@ class ProcessTableTest {
     }
 
     @Test
-    void sumsATreeOnceHoweverItIsNamed(@TempDir Path proc) throws IOException {
+    void countsOverlappingTreesOnce(@TempDir Path proc) throws IOException {
         process(proc, 10, 1, 100);
         process(proc, 11, 10, 200);
         process(proc, 12, 11, 300);
@@ -71,7 +71,7 @@ class ProcessTableTest {
     }
 
     @Test
-    void anUnknownProcessIsRefused() {
+    void rejectsUnknownProcess() {
         assumeTrue(ProcessTable.isSupported());
         URI endpoint = URI.create("http://127.0.0.1:9000");
         assertThatThrownBy(() -> ServerCpu.of(List.of(Long.MAX_VALUE), endpoint))

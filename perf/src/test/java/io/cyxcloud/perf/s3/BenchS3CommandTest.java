@@ -36,7 +36,7 @@ class BenchS3CommandTest {
 
     @Test
     void measuresAServerFromOptionsToReport() throws IOException {
-        try (TinyS3 server = new TinyS3()) {
+        try (FakeS3Server server = new FakeS3Server()) {
             int code =
                     run(
                             "s3",
@@ -60,7 +60,7 @@ class BenchS3CommandTest {
     }
 
     @Test
-    void wrongOptionsAreRefusedWithWhatWasExpected() {
+    void rejectsInvalidOptionsWithExpectedValues() {
         assertThat(run("s3", "--access-key=k", "--secret-key=s", "--size=1GiB")).isEqualTo(2);
         assertThat(err.toString()).contains("0 to 512MiB");
         assertThat(run("s3", "--access-key=k", "--secret-key=s", "--mix=delete")).isEqualTo(2);
@@ -72,8 +72,8 @@ class BenchS3CommandTest {
 
     @Test
     void aFailedRunExitsWithOne() throws IOException {
-        try (TinyS3 server = new TinyS3()) {
-            server.refusesPuts = true;
+        try (FakeS3Server server = new FakeS3Server()) {
+            server.rejectsPuts = true;
             int code =
                     run(
                             "s3",

@@ -24,11 +24,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class S3BenchTest {
     private static final Credentials CREDENTIALS = new Credentials("key", "secret");
     private final ServerCpu elsewhere = new ServerCpu(List.of(), "elsewhere");
-    private TinyS3 server;
+    private FakeS3Server server;
 
     @BeforeEach
     void start() throws IOException {
-        server = new TinyS3();
+        server = new FakeS3Server();
     }
 
     @AfterEach
@@ -39,7 +39,7 @@ class S3BenchTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 31, 33, 300_000})
     void mixedLoadOfAnySizeLeavesNothingBehind(int sizeBytes) throws Exception {
-        BenchReport report = bench(plan(sizeBytes, Mix.MIXED, false, true, false)).run();
+        BenchReport report = bench(plan(sizeBytes, OperationMix.MIXED, false, true, false)).run();
         assertThat(report.errors()).isEmpty();
         assertThat(report.isComplete()).isTrue();
         assertThat(report.tally().puts().count()).isPositive();
@@ -54,8 +54,8 @@ class S3BenchTest {
     }
 
     @Test
-    void signedBodiesCarryTheirHashAndKeepLeavesThemThere() throws Exception {
-        BenchReport report = bench(plan(5_000, Mix.PUT, true, false, true)).run();
+    void signsPayloadsAndKeepsObjects() throws Exception {
+        BenchReport report = bench(plan(5_000, OperationMix.PUT, true, false, true)).run();
         assertThat(report.errors()).isEmpty();
         assertThat(report.tally().gets().count()).isZero();
         assertThat(server.buckets).containsExactly("perf");
@@ -68,51 +68,51 @@ class S3BenchTest {
     }
 
     @Test
-    void chunkedAnswersAreRead() throws Exception {
+    void readsChunkedResponses() throws Exception {
         server.chunks = true;
-        BenchReport report = bench(plan(100_000, Mix.GET, false, true, false)).run();
+        BenchReport report = bench(plan(100_000, OperationMix.GET, false, true, false)).run();
         assertThat(report.errors()).isEmpty();
         assertThat(report.tally().gets().count()).isPositive();
     }
 
     @Test
-    void aChangedByteIsAnErrorWhenAllAreVerified() throws Exception {
+    void verifyDetectsCorruptedByte() throws Exception {
         server.corrupts = true;
-        BenchReport report = bench(plan(100_000, Mix.GET, false, true, false)).run();
+        BenchReport report = bench(plan(100_000, OperationMix.GET, false, true, false)).run();
         assertThat(report.errors()).containsOnlyKeys("wrong bytes");
         assertThat(report.tally().gets().count()).isZero();
     }
 
     @Test
-    void refusalsAreCountedByTheServersCode() throws Exception {
-        server.refusesPuts = true;
-        BenchReport report = bench(plan(2_000_000, Mix.PUT, false, false, false)).run();
+    void countsErrorsByS3Code() throws Exception {
+        server.rejectsPuts = true;
+        BenchReport report = bench(plan(2_000_000, OperationMix.PUT, false, false, false)).run();
         assertThat(report.errors()).containsOnlyKeys("HTTP 503 SlowDown");
         assertThat(server.buckets).isEmpty();
     }
 
     @Test
     void objectsThatCannotBePreparedEndTheRun() {
-        server.refusesPuts = true;
-        assertThatThrownBy(() -> bench(plan(10, Mix.GET, false, false, false)).run())
+        server.rejectsPuts = true;
+        assertThatThrownBy(() -> bench(plan(10, OperationMix.GET, false, false, false)).run())
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("HTTP 503 SlowDown");
     }
 
     @Test
-    void aServerThatIsNotThereEndsTheRun() throws IOException {
+    void failsWhenServerIsUnreachable() throws IOException {
         int port;
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = socket.getLocalPort();
         }
-        URI nobody = URI.create("http://127.0.0.1:" + port);
-        assertThatThrownBy(() -> bench(plan(nobody, 60, Mix.PUT)).run())
+        URI closedEndpoint = URI.create("http://127.0.0.1:" + port);
+        assertThatThrownBy(() -> bench(plan(closedEndpoint, 60, OperationMix.PUT)).run())
                 .isInstanceOf(IOException.class);
     }
 
     @Test
-    void stoppedEarlyItReportsWhatItHas() {
-        S3Bench bench = bench(plan(server.endpoint(), 600, Mix.PUT));
+    void reportsPartialResultsWhenStopped() {
+        S3Bench bench = bench(plan(server.endpoint(), 600, OperationMix.PUT));
         CompletableFuture<BenchReport> run =
                 CompletableFuture.supplyAsync(() -> {
                     try {
@@ -136,13 +136,13 @@ class S3BenchTest {
                 plan, CREDENTIALS, "us-east-1", InstantSource.system(), elsewhere, line -> {});
     }
 
-    private static BenchPlan plan(URI endpoint, int seconds, Mix mix) {
+    private static BenchPlan plan(URI endpoint, int seconds, OperationMix mix) {
         return new BenchPlan(
                 endpoint, "perf", "run/", 1_000, 2, seconds, 0, mix, 4, false, false, false, 5, 1);
     }
 
     private BenchPlan plan(
-            int sizeBytes, Mix mix, boolean signPayload, boolean verify, boolean keep) {
+            int sizeBytes, OperationMix mix, boolean signPayload, boolean verify, boolean keep) {
         return new BenchPlan(
                 server.endpoint(),
                 "perf",

@@ -1,7 +1,7 @@
 package io.cyxcloud.placement.client;
 
 import io.cyxcloud.events.memory.BoundedMaps;
-import io.cyxcloud.events.query.MetadataAnswer.BucketAnswer;
+import io.cyxcloud.events.query.MetadataResponse.BucketResponse;
 import io.cyxcloud.events.query.MetadataQuery.FindBucket;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.value.BucketId;
@@ -15,26 +15,26 @@ import java.util.Optional;
 final class BucketDirectory {
     static final int BUCKETS_CACHED_MAX = 10_000;
 
-    private final Asker asker;
+    private final RetryingQueryClient client;
     private final boolean followsNames;
     private final Map<String, BucketRow> byName = bounded();
     private final Map<BucketId, BucketRow> byId = bounded();
 
-    BucketDirectory(Asker asker) {
-        this(asker, true);
+    BucketDirectory(RetryingQueryClient client) {
+        this(client, true);
     }
 
-    private BucketDirectory(Asker asker, boolean followsNames) {
-        this.asker = asker;
+    private BucketDirectory(RetryingQueryClient client, boolean followsNames) {
+        this.client = client;
         this.followsNames = followsNames;
     }
 
     /**
  * Returns a directory that knows this bucket and never follows its name to another bucket.
  */
-    static BucketDirectory only(Asker asker, BucketRow bucket) {
-        BucketDirectory directory = new BucketDirectory(asker, false);
-        directory.remember(bucket);
+    static BucketDirectory pinnedTo(RetryingQueryClient client, BucketRow bucket) {
+        BucketDirectory directory = new BucketDirectory(client, false);
+        directory.cache(bucket);
         return directory;
     }
 
@@ -50,8 +50,8 @@ final class BucketDirectory {
     Optional<BucketRow> find(String name, Deadline deadline) {
         Optional<BucketRow> row =
                 Optional.ofNullable(
-                        asker.ask(new FindBucket(name), BucketAnswer.class, deadline).row());
-        row.ifPresentOrElse(this::remember, () -> byName.remove(name));
+                        client.query(new FindBucket(name), BucketResponse.class, deadline).row());
+        row.ifPresentOrElse(this::cache, () -> byName.remove(name));
         return row;
     }
 
@@ -68,16 +68,16 @@ final class BucketDirectory {
         return known == null
                 ? Optional.empty()
                 : find(known.name(), deadline)
-                        .filter(now -> followsNames || now.bucket().equals(bucket))
-                        .filter(now -> now.owner().equals(known.owner()));
+                        .filter(current -> followsNames || current.bucket().equals(bucket))
+                        .filter(current -> current.owner().equals(known.owner()));
     }
 
-    void remember(BucketRow row) {
+    void cache(BucketRow row) {
         byName.put(row.name(), row);
         byId.put(row.bucket(), row);
     }
 
-    void forget(String name) {
+    void invalidate(String name) {
         byName.remove(name);
     }
 

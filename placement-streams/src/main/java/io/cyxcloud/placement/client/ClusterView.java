@@ -14,7 +14,7 @@ import java.time.Duration;
  * Tracks the cluster map. One thread tails the topic from the beginning and keeps the map with the highest epoch. Thread-safe.
  */
 public final class ClusterView implements AutoCloseable {
-    private static final Duration STOP_MAX = Duration.ofSeconds(5);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private final EventTail<ClusterMap> tail;
     private final Thread thread;
@@ -50,11 +50,11 @@ public final class ClusterView implements AutoCloseable {
             throws InterruptedException {
         long endNs = System.nanoTime() + timeout.toNanos();
         while (map.healthyCount() < count) {
-            long leftMs = (endNs - System.nanoTime()) / 1_000_000;
-            if (leftMs <= 0) {
+            long remainingMs = (endNs - System.nanoTime()) / 1_000_000;
+            if (remainingMs <= 0) {
                 return false;
             }
-            wait(leftMs);
+            wait(remainingMs);
         }
         return true;
     }
@@ -63,7 +63,7 @@ public final class ClusterView implements AutoCloseable {
     public void close() {
         tail.close();
         try {
-            thread.join(STOP_MAX);
+            thread.join(STOP_TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

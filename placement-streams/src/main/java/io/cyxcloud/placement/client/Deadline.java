@@ -16,27 +16,27 @@ record Deadline(long atNs) {
     /**
  * Returns the remaining time, at least 1 ms. Throws {@link MetadataUnavailableException} if the deadline has expired.
  */
-    Duration left() {
-        long leftNs = atNs - System.nanoTime();
-        if (leftNs <= 0) {
+    Duration remaining() {
+        long remainingNs = atNs - System.nanoTime();
+        if (remainingNs <= 0) {
             throw new MetadataUnavailableException("metadata did not respond in time");
         }
-        return Duration.ofNanos(Math.max(leftNs, 1_000_000));
+        return Duration.ofNanos(Math.max(remainingNs, 1_000_000));
     }
 
-    boolean isOver() {
+    boolean isExpired() {
         return System.nanoTime() - atNs >= 0;
     }
 
-    Deadline later(Duration by) {
+    Deadline extendedBy(Duration by) {
         return new Deadline(atNs + by.toNanos());
     }
 
     /** Sleeps, but not past the deadline. */
-    void pause(Duration duration) {
-        Duration left = left();
+    void sleep(Duration duration) {
+        Duration remaining = remaining();
         try {
-            Thread.sleep(duration.compareTo(left) < 0 ? duration : left);
+            Thread.sleep(duration.compareTo(remaining) < 0 ? duration : remaining);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new MetadataUnavailableException("interrupted", e);
@@ -48,13 +48,13 @@ record Deadline(long atNs) {
  */
     <T> T await(CompletableFuture<T> future) {
         try {
-            return Waits.await(future, left().toNanos());
+            return CoarseTimeouts.await(future, remaining().toNanos());
         } catch (ExecutionException e) {
             if (e.getCause() instanceof MetadataUnavailableException unavailable) {
                 throw unavailable;
             }
-            if (e.getCause() instanceof OutOfHistoryException past) {
-                throw past;
+            if (e.getCause() instanceof OutOfHistoryException outOfHistory) {
+                throw outOfHistory;
             }
             throw new MetadataUnavailableException(String.valueOf(e.getCause()), e.getCause());
         } catch (TimeoutException e) {

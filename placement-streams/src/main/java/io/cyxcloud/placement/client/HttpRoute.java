@@ -1,8 +1,8 @@
 package io.cyxcloud.placement.client;
 
-import io.cyxcloud.events.query.MetadataAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.NotOwnerAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.UnavailableAnswer;
+import io.cyxcloud.events.query.MetadataResponse;
+import io.cyxcloud.events.query.MetadataResponse.NotOwnerResponse;
+import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.events.query.MetadataQuery;
 import io.cyxcloud.events.value.TlsFiles;
 import java.time.Duration;
@@ -19,7 +19,7 @@ final class HttpRoute implements MetadataRoute {
     /**
  * Far above the normal response time of a few milliseconds.
  */
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration OWNER_CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private final InstanceClient client;
     private final OwnerDirectory owners;
@@ -32,31 +32,31 @@ final class HttpRoute implements MetadataRoute {
         this.client = new InstanceClient(tls);
         this.owners =
                 new OwnerDirectory(
-                        instances, (to, query, withinMs) -> client.ask(to, query, false, withinMs));
+                        instances, (to, query, withinMs) -> client.sendQuery(to, query, false, withinMs));
     }
 
     @Override
-    public MetadataAnswer ask(MetadataQuery query, Duration within) {
+    public MetadataResponse query(MetadataQuery query, Duration within) {
         return ask(query, false, within);
     }
 
     @Override
-    public MetadataAnswer askStaleOk(MetadataQuery query, Duration within) {
+    public MetadataResponse queryStaleOk(MetadataQuery query, Duration within) {
         return ask(query, true, within);
     }
 
-    private MetadataAnswer ask(MetadataQuery query, boolean staleOk, Duration within) {
+    private MetadataResponse ask(MetadataQuery query, boolean staleOk, Duration within) {
         long untilNs = System.nanoTime() + within.toNanos();
         Optional<QueryEndpoint> owner =
                 owners.owner(query.table(), query.partition(), staleOk, untilNs);
         if (owner.isEmpty()) {
-            return new NotOwnerAnswer(query.partition());
+            return new NotOwnerResponse(query.partition());
         }
-        MetadataAnswer answer = ask(owner.get(), query, staleOk, untilNs);
-        if (answer instanceof NotOwnerAnswer || answer instanceof UnavailableAnswer) {
-            owners.forget(query.table(), query.partition(), owner.get());
+        MetadataResponse response = ask(owner.get(), query, staleOk, untilNs);
+        if (response instanceof NotOwnerResponse || response instanceof UnavailableResponse) {
+            owners.invalidate(query.table(), query.partition(), owner.get());
         }
-        return answer;
+        return response;
     }
 
     @Override
@@ -64,25 +64,25 @@ final class HttpRoute implements MetadataRoute {
         client.close();
     }
 
-    private MetadataAnswer ask(
+    private MetadataResponse ask(
             QueryEndpoint owner, MetadataQuery query, boolean staleOk, long untilNs) {
-        long leftMs = (untilNs - System.nanoTime()) / 1_000_000;
-        if (leftMs < 1) {
-            return new UnavailableAnswer("the deadline has expired");
+        long remainingMs = (untilNs - System.nanoTime()) / 1_000_000;
+        if (remainingMs < 1) {
+            return new UnavailableResponse("the deadline has expired");
         }
-        CompletableFuture<MetadataAnswer> answer = client.ask(owner, query, staleOk, leftMs);
+        CompletableFuture<MetadataResponse> response = client.sendQuery(owner, query, staleOk, remainingMs);
         try {
             while (true) {
                 try {
-                    return Waits.await(answer, PATIENCE.toNanos());
+                    return CoarseTimeouts.await(response, OWNER_CHECK_INTERVAL.toNanos());
                 } catch (TimeoutException e) {
                     if (!owners.isOwner(
                             owner,
                             query.table(),
                             query.partition(),
                             staleOk,
-                            PATIENCE.toMillis())) {
-                        return new UnavailableAnswer(owner + " does not respond");
+                            OWNER_CHECK_INTERVAL.toMillis())) {
+                        return new UnavailableResponse(owner + " does not respond");
                     }
                 }
             }
@@ -90,7 +90,7 @@ final class HttpRoute implements MetadataRoute {
             throw new IllegalStateException("the response future must not fail", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new UnavailableAnswer("interrupted");
+            return new UnavailableResponse("interrupted");
         }
     }
 }

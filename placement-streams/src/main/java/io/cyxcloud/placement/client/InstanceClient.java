@@ -1,7 +1,7 @@
 package io.cyxcloud.placement.client;
 
-import io.cyxcloud.events.query.MetadataAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.UnavailableAnswer;
+import io.cyxcloud.events.query.MetadataResponse;
+import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.events.query.MetadataQuery;
 import io.cyxcloud.events.query.MetadataQuery.FindAlerts;
 import io.cyxcloud.events.query.MetadataQuery.FindBucket;
@@ -31,7 +31,7 @@ import io.cyxcloud.events.trace.TraceContext;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.placement.query.QueryPeer;
 import io.cyxcloud.placement.query.QueryTls;
-import io.cyxcloud.placement.query.QueryWire;
+import io.cyxcloud.placement.query.QueryProtocol;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -64,19 +64,19 @@ final class InstanceClient implements AutoCloseable {
     private static final int CONNECTIONS_PER_INSTANCE = 2;
     private static final int QUERIES_WAITING_MAX = 4_096;
     private static final int CONNECT_MS = 2_000;
-    private static final Duration STOP_MAX = Duration.ofSeconds(5);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
     private static final Logger LOG = LoggerFactory.getLogger(InstanceClient.class);
 
     private final Vertx vertx =
             Vertx.vertx(new VertxOptions().setEventLoopPoolSize(2).setPreferNativeTransport(true));
     private final QueryTls tls;
     private final HttpClientAgent client;
-    private final Map<QueryEndpoint, QuestionStream> streams = new ConcurrentHashMap<>();
+    private final Map<QueryEndpoint, MultiplexedQueryStream> streams = new ConcurrentHashMap<>();
 
     private final Duration silenceMax;
 
     InstanceClient(TlsFiles tls) {
-        this(tls, QuestionStream.SILENCE_MAX);
+        this(tls, MultiplexedQueryStream.SILENCE_MAX);
     }
 
     /**
@@ -96,16 +96,16 @@ final class InstanceClient implements AutoCloseable {
                         new PoolOptions()
                                 .setHttp2MaxSize(CONNECTIONS_PER_INSTANCE)
                                 .setMaxWaitQueueSize(QUERIES_WAITING_MAX));
-        this.tls.follow(() -> client.updateSSLOptions(this.tls.client(), true));
+        this.tls.watchFiles(() -> client.updateSSLOptions(this.tls.client(), true));
     }
 
     /**
  * Sends a query to one instance. Queries with small responses share one stream. Large ones get their own request, so that a listing page does not delay other responses.
  * @param staleOk whether a stale response is acceptable
  * @param withinMs the timeout, which is also sent to the instance; more than 0
- * @return a future that never fails; errors are returned as an {@link UnavailableAnswer}
+ * @return a future that never fails; errors are returned as an {@link UnavailableResponse}
  */
-    CompletableFuture<MetadataAnswer> ask(
+    CompletableFuture<MetadataResponse> sendQuery(
             QueryEndpoint to, MetadataQuery query, boolean staleOk, long withinMs) {
         return switch (query) {
             case ListObjects _,
@@ -120,7 +120,7 @@ final class InstanceClient implements AutoCloseable {
                     FindChunkCounts _,
                     FindObjectCounts _,
                     FindDigest _ ->
-                    askAlone(to, query, staleOk, withinMs);
+                    sendAsOwnRequest(to, query, staleOk, withinMs);
             case FindObject _,
                     FindObjectAsOf _,
                     FindAlerts _,
@@ -133,15 +133,15 @@ final class InstanceClient implements AutoCloseable {
                     FindIdentityOutcome _,
                     FindChunks _,
                     FindOwners _ ->
-                    streams.computeIfAbsent(to, this::stream).ask(query, staleOk, withinMs);
+                    streams.computeIfAbsent(to, this::stream).sendQuery(query, staleOk, withinMs);
         };
     }
 
-    private QuestionStream stream(QueryEndpoint to) {
-        RequestOptions options = request(to, QueryWire.STREAM_PATH);
-        return new QuestionStream(
+    private MultiplexedQueryStream stream(QueryEndpoint to) {
+        RequestOptions options = request(to, QueryProtocol.STREAM_PATH);
+        return new MultiplexedQueryStream(
                 vertx.getOrCreateContext(),
-                new QuestionStream.Link() {
+                new MultiplexedQueryStream.Link() {
                     @Override
                     public Future<HttpClientRequest> open() {
                         return client.request(options);
@@ -166,29 +166,29 @@ final class InstanceClient implements AutoCloseable {
                 .setHost(to.host())
                 .setPort(to.port())
                 .setURI(path)
-                .putHeader("content-type", QueryWire.CONTENT_TYPE);
+                .putHeader("content-type", QueryProtocol.CONTENT_TYPE);
     }
 
-    private CompletableFuture<MetadataAnswer> askAlone(
+    private CompletableFuture<MetadataResponse> sendAsOwnRequest(
             QueryEndpoint to, MetadataQuery query, boolean staleOk, long withinMs) {
-        byte[] body = QueryWire.QUERY.encode(query);
+        byte[] body = QueryProtocol.QUERY.encode(query);
         RequestOptions request =
-                request(to, QueryWire.PATH)
+                request(to, QueryProtocol.PATH)
                         // a slower handshake continues, so that the next query can use it
                         .setIdleTimeout(withinMs)
-                        .putHeader(QueryWire.DEADLINE_HEADER, Long.toString(withinMs))
-                        .putHeader(QueryWire.STALE_OK_HEADER, Boolean.toString(staleOk));
+                        .putHeader(QueryProtocol.DEADLINE_HEADER, Long.toString(withinMs))
+                        .putHeader(QueryProtocol.STALE_OK_HEADER, Boolean.toString(staleOk));
         TraceContext trace = TraceContext.current();
         if (trace != null) {
-            request.putHeader(QueryWire.TRACE_HEADER, trace.text());
+            request.putHeader(QueryProtocol.TRACE_HEADER, trace.text());
         }
         return client.request(request)
                 .compose(opened -> send(opened, Buffer.buffer(body)))
-                .map(answer -> QueryWire.ANSWER.decode(answer.getBytes()))
+                .map(response -> QueryProtocol.RESPONSE.decode(response.getBytes()))
                 .toCompletionStage()
                 .toCompletableFuture()
                 .orTimeout(withinMs, TimeUnit.MILLISECONDS)
-                .exceptionally(failure -> new UnavailableAnswer(to + ": " + failure));
+                .exceptionally(failure -> new UnavailableResponse(to + ": " + failure));
     }
 
     @Override
@@ -197,7 +197,7 @@ final class InstanceClient implements AutoCloseable {
             vertx.close() // also closes the client
                     .toCompletionStage()
                     .toCompletableFuture()
-                    .get(STOP_MAX.toMillis(), TimeUnit.MILLISECONDS);
+                    .get(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn("the metadata client did not stop in time", e);
         } catch (InterruptedException e) {
@@ -213,9 +213,9 @@ final class InstanceClient implements AutoCloseable {
                 .setUseAlpn(true)
                 .setVerifyHost(false) // the certificate's role is verified instead; see below
                 .setConnectTimeout(CONNECT_MS)
-                .setHttp2ConnectionWindowSize(QueryWire.WINDOW_BYTES)
+                .setHttp2ConnectionWindowSize(QueryProtocol.WINDOW_BYTES)
                 .setInitialSettings(
-                        new Http2Settings().setInitialWindowSize(QueryWire.WINDOW_BYTES))
+                        new Http2Settings().setInitialWindowSize(QueryProtocol.WINDOW_BYTES))
                 .setEnabledSecureTransportProtocols(tls.getEnabledSecureTransportProtocols())
                 .setKeyCertOptions(tls.getKeyCertOptions())
                 .setTrustOptions(tls.getTrustOptions());
@@ -240,7 +240,7 @@ final class InstanceClient implements AutoCloseable {
         if (response.statusCode() != 200) {
             return Future.failedFuture("status " + response.statusCode());
         }
-        if (length != null && Long.parseLong(length) > QueryWire.ANSWER_BYTES_MAX) {
+        if (length != null && Long.parseLong(length) > QueryProtocol.RESPONSE_BYTES_MAX) {
             return Future.failedFuture("response of " + length + " bytes is too large");
         }
         return response.body();

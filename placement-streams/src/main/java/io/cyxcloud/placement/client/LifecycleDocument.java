@@ -8,7 +8,7 @@ import io.cyxcloud.events.value.Bytes;
  * Encodes a bucket's lifecycle configuration. It uses the event log's format, because any client may have to forward the rules to object partitions that do not have them yet.
  */
 public final class LifecycleDocument {
-    private static final AvroCodec<Lifecycle> CODEC = AvroCodec.ofEvents(Lifecycle.class);
+    private static final AvroCodec<Lifecycle> CODEC = AvroCodec.forEvents(Lifecycle.class);
 
     private LifecycleDocument() {}
 

@@ -8,8 +8,8 @@ import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.query.BucketReply;
 import io.cyxcloud.events.query.ListQuery;
-import io.cyxcloud.events.query.MetadataAnswer.BucketsAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.HeldShardsAnswer;
+import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
+import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.ObjectPage;
 import io.cyxcloud.events.query.ObjectReply;
@@ -55,7 +55,7 @@ public interface Metadata extends AutoCloseable {
     /**
  * Returns one page of buckets, sorted by name. The cost does not depend on other owners' buckets.
  */
-    BucketsAnswer buckets(FindBuckets query);
+    BucketsResponse buckets(FindBuckets query);
 
     /**
  * Returns all pages from {@code first} on. Each page is fetched lazily with its own deadline. A bucket that exists during the entire iteration appears exactly once.
@@ -65,7 +65,7 @@ public interface Metadata extends AutoCloseable {
         if (first.countMax() == 0) {
             throw new IllegalArgumentException("a page size of 0 makes no progress");
         }
-        BucketsAnswer end = new BucketsAnswer(List.of(), false, 0);
+        BucketsResponse end = new BucketsResponse(List.of(), false, 0);
         return Stream.iterate(
                         buckets(first),
                         page -> !page.rows().isEmpty(),
@@ -73,7 +73,7 @@ public interface Metadata extends AutoCloseable {
                                 page.truncated()
                                         ? buckets(first.pageAfter(page.rows().getLast().name()))
                                         : end)
-                .map(BucketsAnswer::rows);
+                .map(BucketsResponse::rows);
     }
 
     /**
@@ -141,7 +141,7 @@ public interface Metadata extends AutoCloseable {
     /**
  * Returns the history that all partitions retain.
  */
-    default KeptHistory history() {
+    default RetainedHistory history() {
         throw new UnsupportedOperationException("this implementation does not retain history");
     }
 
@@ -181,7 +181,7 @@ public interface Metadata extends AutoCloseable {
     List<ChunkLocation> chunks(StreamId stream, int firstChunk, int chunkCount);
 
     /**
- * Returns the number of chunk partitions. Callers of {@link #held} must query each of them.
+ * Returns the number of chunk partitions. Callers of {@link #shardsOnNode} must query each of them.
  */
     default int chunkPartitions() {
         throw new UnsupportedOperationException("this implementation does not track shards by node");
@@ -193,7 +193,7 @@ public interface Metadata extends AutoCloseable {
  * @param from the first chunk to scan; null to start at the beginning
  * @param chunksMax the number of chunks to scan, 1 to 1000
  */
-    default HeldShardsAnswer held(
+    default HeldShardsResponse shardsOnNode(
             int partition, NodeId node, @Nullable ChunkId from, int chunksMax) {
         throw new UnsupportedOperationException("this implementation does not track shards by node");
     }
@@ -201,7 +201,7 @@ public interface Metadata extends AutoCloseable {
     /**
  * Returns a view pinned to one bucket. Its calls fail if that bucket is deleted, even if the name is reused. The view needs no closing.
  */
-    default Metadata only(BucketRow bucket) {
+    default Metadata pinnedTo(BucketRow bucket) {
         throw new UnsupportedOperationException("this implementation cannot be pinned to a bucket");
     }
 

@@ -9,7 +9,7 @@ import io.cyxcloud.events.value.Bytes;
  */
 public final class NotificationDocument {
     private static final AvroCodec<BucketNotifications> CODEC =
-            AvroCodec.ofEvents(BucketNotifications.class);
+            AvroCodec.forEvents(BucketNotifications.class);
 
     private NotificationDocument() {}
 

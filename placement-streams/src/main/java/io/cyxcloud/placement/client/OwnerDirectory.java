@@ -1,7 +1,7 @@
 package io.cyxcloud.placement.client;
 
-import io.cyxcloud.events.query.MetadataAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.OwnersAnswer;
+import io.cyxcloud.events.query.MetadataResponse;
+import io.cyxcloud.events.query.MetadataResponse.OwnersResponse;
 import io.cyxcloud.events.query.MetadataQuery;
 import io.cyxcloud.events.query.MetadataQuery.FindOwners;
 import io.cyxcloud.events.query.MetadataTable;
@@ -27,35 +27,35 @@ final class OwnerDirectory {
     /**
  * An instance that does not respond to this cheap query in time is skipped.
  */
-    private static final Duration LOOK_MAX = Duration.ofMillis(500);
+    private static final Duration DISCOVERY_TIMEOUT = Duration.ofMillis(500);
 
     private static final int INSTANCES_MAX = 256;
 
     /**
  * Sends a query to an instance with a timeout in milliseconds. The future never fails.
  */
-    interface Asked {
-        CompletableFuture<MetadataAnswer> ask(QueryEndpoint to, MetadataQuery query, long withinMs);
+    interface QuerySender {
+        CompletableFuture<MetadataResponse> sendQuery(QueryEndpoint to, MetadataQuery query, long withinMs);
     }
 
     private record Partition(MetadataTable table, int number) {}
 
-    private record Claim(QueryEndpoint by, long applied) {}
+    private record Claim(QueryEndpoint instance, long applied) {}
 
-    private final Asked asked;
-    private final Map<MetadataTable, Look> looks = new ConcurrentHashMap<>();
+    private final QuerySender sender;
+    private final Map<MetadataTable, Discovery> discoveries = new ConcurrentHashMap<>();
     private final Map<Partition, Claim> owners = new ConcurrentHashMap<>();
 
     /**
  * Instances that serve a partition but may no longer own it.
  */
-    private final Map<Partition, QueryEndpoint> holders = new ConcurrentHashMap<>();
+    private final Map<Partition, QueryEndpoint> staleOwners = new ConcurrentHashMap<>();
 
     private final Set<QueryEndpoint> instances = ConcurrentHashMap.newKeySet();
 
-    OwnerDirectory(List<QueryEndpoint> instances, Asked asked) {
+    OwnerDirectory(List<QueryEndpoint> instances, QuerySender sender) {
         this.instances.addAll(instances);
-        this.asked = asked;
+        this.sender = sender;
     }
 
     /**
@@ -67,14 +67,14 @@ final class OwnerDirectory {
         Partition wanted = new Partition(table, partition);
         QueryEndpoint known = known(wanted, staleOk);
         if (known == null) {
-            Look look =
-                    looks.compute(
+            Discovery discovery =
+                    discoveries.compute(
                             table,
                             (_, running) ->
-                                    running == null || running.over.isDone()
-                                            ? new Look(table)
+                                    running == null || running.finished.isDone()
+                                            ? new Discovery(table)
                                             : running);
-            known = look.await(wanted, staleOk, untilNs);
+            known = discovery.await(wanted, staleOk, untilNs);
         }
         return Optional.ofNullable(known);
     }
@@ -88,27 +88,27 @@ final class OwnerDirectory {
             int partition,
             boolean staleOk,
             long withinMs) {
-        return asked.ask(instance, new FindOwners(table), withinMs).join()
-                        instanceof OwnersAnswer(List<OwnedPartition> said)
-                && said.stream()
+        return sender.sendQuery(instance, new FindOwners(table), withinMs).join()
+                        instanceof OwnersResponse(List<OwnedPartition> reported)
+                && reported.stream()
                         .anyMatch(one ->
                                 one.partition() == partition
                                         && address(one).equals(instance)
-                                        && (one.current() || staleOk));
+                                        && (one.connected() || staleOk));
     }
 
     /**
  * Evicts an instance that no longer owns the partition or does not respond.
  */
-    void forget(MetadataTable table, int partition, QueryEndpoint owner) {
-        Partition gone = new Partition(table, partition);
-        owners.computeIfPresent(gone, (_, claim) -> claim.by().equals(owner) ? null : claim);
-        holders.remove(gone, owner);
+    void invalidate(MetadataTable table, int partition, QueryEndpoint owner) {
+        Partition key = new Partition(table, partition);
+        owners.computeIfPresent(key, (_, claim) -> claim.instance().equals(owner) ? null : claim);
+        staleOwners.remove(key, owner);
     }
 
     private @Nullable QueryEndpoint known(Partition partition, boolean staleOk) {
         Claim claim = owners.get(partition);
-        return claim != null ? claim.by() : staleOk ? holders.get(partition) : null;
+        return claim != null ? claim.instance() : staleOk ? staleOwners.get(partition) : null;
     }
 
     private static QueryEndpoint address(OwnedPartition one) {
@@ -118,38 +118,38 @@ final class OwnerDirectory {
     /**
  * One round of owner queries to all instances, and the callers waiting for the results.
  */
-    private final class Look {
+    private final class Discovery {
         private final MetadataTable table;
         private final Set<QueryEndpoint> all = Set.copyOf(instances);
-        private final Map<Partition, CompletableFuture<Void>> owned = new ConcurrentHashMap<>();
-        private final Map<Partition, CompletableFuture<Void>> held = new ConcurrentHashMap<>();
-        private final CompletableFuture<Void> over;
+        private final Map<Partition, CompletableFuture<Void>> ownerSignals = new ConcurrentHashMap<>();
+        private final Map<Partition, CompletableFuture<Void>> staleOwnerSignals = new ConcurrentHashMap<>();
+        private final CompletableFuture<Void> finished;
 
-        Look(MetadataTable table) {
+        Discovery(MetadataTable table) {
             this.table = table;
-            this.over =
+            this.finished =
                     CompletableFuture.allOf(
-                            all.stream().map(this::ask).toArray(CompletableFuture[]::new));
+                            all.stream().map(this::sendQuery).toArray(CompletableFuture[]::new));
         }
 
-        private CompletableFuture<Void> ask(QueryEndpoint instance) {
-            return asked.ask(instance, new FindOwners(table), LOOK_MAX.toMillis())
-                    .thenAccept(answer -> {
-                        if (answer instanceof OwnersAnswer(List<OwnedPartition> said)) {
-                            said.forEach(one -> hear(instance, one));
+        private CompletableFuture<Void> sendQuery(QueryEndpoint instance) {
+            return sender.sendQuery(instance, new FindOwners(table), DISCOVERY_TIMEOUT.toMillis())
+                    .thenAccept(response -> {
+                        if (response instanceof OwnersResponse(List<OwnedPartition> reported)) {
+                            reported.forEach(one -> onReport(instance, one));
                         }
                     });
         }
 
         @Nullable QueryEndpoint await(Partition wanted, boolean staleOk, long untilNs) {
-            long leftNs = Math.min(untilNs - System.nanoTime(), LOOK_MAX.toNanos());
-            CompletableFuture<Void> heard = heard(staleOk ? held : owned, wanted);
+            long remainingNs = Math.min(untilNs - System.nanoTime(), DISCOVERY_TIMEOUT.toNanos());
+            CompletableFuture<Void> signal = signalFor(staleOk ? staleOwnerSignals : ownerSignals, wanted);
             QueryEndpoint known = known(wanted, staleOk); // the response may have arrived before the wait began
-            if (known != null || leftNs <= 0) {
+            if (known != null || remainingNs <= 0) {
                 return known;
             }
             try {
-                CompletableFuture.anyOf(heard, over).get(leftNs, TimeUnit.NANOSECONDS);
+                CompletableFuture.anyOf(signal, finished).get(remainingNs, TimeUnit.NANOSECONDS);
             } catch (ExecutionException | TimeoutException e) {
                 return known(wanted, staleOk);
             } catch (InterruptedException e) {
@@ -159,30 +159,30 @@ final class OwnerDirectory {
             return known(wanted, staleOk);
         }
 
-        private void hear(QueryEndpoint from, OwnedPartition one) {
+        private void onReport(QueryEndpoint from, OwnedPartition one) {
             Partition partition = new Partition(table, one.partition());
-            QueryEndpoint by = address(one);
-            if (!by.equals(from)) {
-                hearOf(partition, by);
-            } else if (one.current()) {
-                Claim claim = new Claim(by, one.applied());
+            QueryEndpoint instance = address(one);
+            if (!instance.equals(from)) {
+                onIndirectReport(partition, instance);
+            } else if (one.connected()) {
+                Claim claim = new Claim(instance, one.appliedOffset());
                 owners.merge(
                         partition,
                         claim,
                         (known, _) ->
-                                known.by().equals(by) || known.applied() <= claim.applied()
+                                known.instance().equals(instance) || known.applied() <= claim.applied()
                                         ? claim
                                         : known);
-                heard(owned, partition).complete(null);
-                heard(held, partition).complete(null);
+                signalFor(ownerSignals, partition).complete(null);
+                signalFor(staleOwnerSignals, partition).complete(null);
             } else {
-                forget(table, one.partition(), by);
-                holders.put(partition, by);
-                heard(held, partition).complete(null);
+                invalidate(table, one.partition(), instance);
+                staleOwners.put(partition, instance);
+                signalFor(staleOwnerSignals, partition).complete(null);
             }
         }
 
-        private void hearOf(Partition partition, QueryEndpoint other) {
+        private void onIndirectReport(Partition partition, QueryEndpoint other) {
             if (!all.contains(other)) {
                 owners.putIfAbsent(partition, new Claim(other, -1));
                 if (instances.size() < INSTANCES_MAX) {
@@ -191,9 +191,9 @@ final class OwnerDirectory {
             }
         }
 
-        private static CompletableFuture<Void> heard(
-                Map<Partition, CompletableFuture<Void>> of, Partition partition) {
-            return of.computeIfAbsent(partition, _ -> new CompletableFuture<>());
+        private static CompletableFuture<Void> signalFor(
+                Map<Partition, CompletableFuture<Void>> signals, Partition partition) {
+            return signals.computeIfAbsent(partition, _ -> new CompletableFuture<>());
         }
     }
 }

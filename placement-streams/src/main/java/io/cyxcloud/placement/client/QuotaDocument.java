@@ -9,7 +9,7 @@ import io.cyxcloud.events.value.Quota;
  * Encodes a bucket's quota in the event log's format.
  */
 public final class QuotaDocument {
-    private static final AvroCodec<Quota> CODEC = AvroCodec.ofEvents(Quota.class);
+    private static final AvroCodec<Quota> CODEC = AvroCodec.forEvents(Quota.class);
 
     private QuotaDocument() {}
 

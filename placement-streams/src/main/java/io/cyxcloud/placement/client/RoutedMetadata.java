@@ -12,18 +12,18 @@ import io.cyxcloud.events.query.BucketReply.BucketDone;
 import io.cyxcloud.events.query.BucketReply.BucketRejected;
 import io.cyxcloud.events.query.ListQuery;
 import io.cyxcloud.events.query.ListedObject;
-import io.cyxcloud.events.query.MetadataAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.BucketsAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.ChunksAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.HeldShardsAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.HistoryAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.ObjectAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.ObjectPageAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.PartsAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.SettingAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.StoredSizeAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.UploadPageAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.VersionPageAnswer;
+import io.cyxcloud.events.query.MetadataResponse;
+import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
+import io.cyxcloud.events.query.MetadataResponse.ChunksResponse;
+import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
+import io.cyxcloud.events.query.MetadataResponse.HistoryResponse;
+import io.cyxcloud.events.query.MetadataResponse.ObjectResponse;
+import io.cyxcloud.events.query.MetadataResponse.ObjectPageResponse;
+import io.cyxcloud.events.query.MetadataResponse.PartsResponse;
+import io.cyxcloud.events.query.MetadataResponse.SettingResponse;
+import io.cyxcloud.events.query.MetadataResponse.StoredSizeResponse;
+import io.cyxcloud.events.query.MetadataResponse.UploadPageResponse;
+import io.cyxcloud.events.query.MetadataResponse.VersionPageResponse;
 import io.cyxcloud.events.query.MetadataQuery;
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.MetadataQuery.FindChunks;
@@ -57,9 +57,9 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionName;
-import io.cyxcloud.placement.core.listing.Gathering;
+import io.cyxcloud.placement.core.listing.PageMerger;
 import io.cyxcloud.placement.core.listing.Listing;
-import io.cyxcloud.placement.core.listing.Pages;
+import io.cyxcloud.placement.core.listing.ListingPages;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,12 +76,12 @@ import org.jspecify.annotations.Nullable;
  * Implements {@link Metadata} by routing queries to partition owners and appending commands to the event log.
  */
 public final class RoutedMetadata implements Metadata {
-    private final Asker asker;
-    private final Commands commands;
+    private final RetryingQueryClient client;
+    private final CommandExecutor commands;
     private final BucketDirectory buckets;
-    private final SealedWrites writes;
+    private final FenceAwareWrites writes;
     private final BucketDeletion deletion;
-    private final RulesAnnouncement announcement;
+    private final BucketRulesBroadcast rulesBroadcast;
     private final LogClock clock;
     private final Duration deadline;
     private final MetadataRoute route;
@@ -97,29 +97,29 @@ public final class RoutedMetadata implements Metadata {
         this.route = route;
         this.log = log;
         this.clock = new LogClock(System::currentTimeMillis);
-        this.asker = new Asker(route);
-        this.commands = new Commands(log, asker);
-        this.buckets = new BucketDirectory(asker);
-        this.writes = new SealedWrites(asker, commands, buckets, Clock.systemUTC());
-        this.deletion = new BucketDeletion(asker, commands, Clock.systemUTC());
-        this.announcement = new RulesAnnouncement(asker, commands, Clock.systemUTC());
+        this.client = new RetryingQueryClient(route);
+        this.commands = new CommandExecutor(log, client);
+        this.buckets = new BucketDirectory(client);
+        this.writes = new FenceAwareWrites(client, commands, buckets, Clock.systemUTC());
+        this.deletion = new BucketDeletion(client, commands, Clock.systemUTC());
+        this.rulesBroadcast = new BucketRulesBroadcast(client, commands, Clock.systemUTC());
         this.deadline = deadline;
     }
 
     /**
  * Creates a client that shares the query client and clock of another but has its own bucket directory.
  */
-    private RoutedMetadata(RoutedMetadata like, BucketDirectory buckets) {
-        this.route = like.route;
-        this.log = like.log;
-        this.clock = like.clock;
-        this.asker = like.asker;
-        this.commands = like.commands;
+    private RoutedMetadata(RoutedMetadata source, BucketDirectory buckets) {
+        this.route = source.route;
+        this.log = source.log;
+        this.clock = source.clock;
+        this.client = source.client;
+        this.commands = source.commands;
         this.buckets = buckets;
-        this.writes = new SealedWrites(asker, commands, buckets, Clock.systemUTC());
-        this.deletion = like.deletion;
-        this.announcement = like.announcement;
-        this.deadline = like.deadline;
+        this.writes = new FenceAwareWrites(client, commands, buckets, Clock.systemUTC());
+        this.deletion = source.deletion;
+        this.rulesBroadcast = source.rulesBroadcast;
+        this.deadline = source.deadline;
     }
 
     @Override
@@ -133,8 +133,8 @@ public final class RoutedMetadata implements Metadata {
     }
 
     @Override
-    public BucketsAnswer buckets(FindBuckets query) {
-        return asker.ask(query, BucketsAnswer.class, Deadline.in(deadline));
+    public BucketsResponse buckets(FindBuckets query) {
+        return client.query(query, BucketsResponse.class, Deadline.in(deadline));
     }
 
     @Override
@@ -142,12 +142,12 @@ public final class RoutedMetadata implements Metadata {
         Deadline until = Deadline.in(deadline);
         BucketReply reply = commands.execute(command, until);
         if (reply instanceof BucketDone(BucketRow row)) {
-            announcement.ensure(row, until);
+            rulesBroadcast.ensure(row, until);
         }
         if (command instanceof CreateBucket && reply instanceof BucketDone(BucketRow row)) {
-            buckets.remember(row);
+            buckets.cache(row);
         } else {
-            buckets.forget(command.name());
+            buckets.invalidate(command.name());
         }
         return reply;
     }
@@ -156,16 +156,16 @@ public final class RoutedMetadata implements Metadata {
     public Optional<BucketRules> rules(String name) {
         Deadline until = Deadline.in(deadline);
         Optional<BucketRow> row = buckets.find(name, until);
-        row.ifPresent(found -> announcement.ensure(found, until));
+        row.ifPresent(found -> rulesBroadcast.ensure(found, until));
         return row.map(BucketRow::rules);
     }
 
     @Override
     public Optional<SettingRow> setting(String name, BucketSetting setting) {
         return Optional.ofNullable(
-                asker.ask(
+                client.query(
                                 new FindSetting(name, setting),
-                                SettingAnswer.class,
+                                SettingResponse.class,
                                 Deadline.in(deadline))
                         .row());
     }
@@ -183,7 +183,7 @@ public final class RoutedMetadata implements Metadata {
             }
             return deletion.delete(name, until);
         } finally {
-            buckets.forget(name);
+            buckets.invalidate(name);
         }
     }
 
@@ -191,7 +191,7 @@ public final class RoutedMetadata implements Metadata {
     public ObjectReply execute(ObjectCommand.ForKey command) {
         ObjectReply reply = writes.execute(command, Deadline.in(deadline));
         if (reply instanceof ObjectRejected rejected) {
-            clock.learn(rejected.logMs());
+            clock.advanceTo(rejected.logMs());
         }
         return reply;
     }
@@ -217,26 +217,26 @@ public final class RoutedMetadata implements Metadata {
     }
 
     private FoundVersion find(
-            BucketId bucket, String key, BiFunction<BucketId, Integer, MetadataQuery> asking) {
+            BucketId bucket, String key, BiFunction<BucketId, Integer, MetadataQuery> queryFactory) {
         Deadline until = Deadline.in(deadline);
         return inBucket(
                 bucket,
                 until,
                 id -> {
-                    ObjectAnswer answer =
-                            asker.ask(
-                                    asking.apply(id, commands.partitionOf(id, key)),
-                                    ObjectAnswer.class,
+                    ObjectResponse response =
+                            client.query(
+                                    queryFactory.apply(id, commands.partitionOf(id, key)),
+                                    ObjectResponse.class,
                                     until);
-                    return new Seen<>(
+                    return new FencedRead<>(
                             new FoundVersion(
-                                    answer.row(),
-                                    answer.marker(),
-                                    answer.versioned(),
-                                    answer.expiry(),
-                                    answer.erasedMs(),
-                                    answer.latestTags()),
-                            answer.sealedBy());
+                                    response.row(),
+                                    response.marker(),
+                                    response.versioned(),
+                                    response.expiry(),
+                                    response.erasedMs(),
+                                    response.latestTags()),
+                            response.fencedBy());
                 });
     }
 
@@ -245,27 +245,27 @@ public final class RoutedMetadata implements Metadata {
         Deadline until = Deadline.in(deadline);
         StoredSize sum = StoredSize.NONE;
         for (int at = 0; at < buckets.size(); at += FindStoredSize.BUCKETS_MAX) {
-            List<BucketId> some =
+            List<BucketId> batch =
                     buckets.subList(at, Math.min(buckets.size(), at + FindStoredSize.BUCKETS_MAX));
             sum =
-                    everywhere(
-                                    partition -> new FindStoredSize(partition, some),
-                                    StoredSizeAnswer.class,
+                    queryAllPartitions(
+                                    partition -> new FindStoredSize(partition, batch),
+                                    StoredSizeResponse.class,
                                     until)
                             .stream()
-                            .map(StoredSizeAnswer::size)
+                            .map(StoredSizeResponse::size)
                             .reduce(sum, StoredSize::plus);
         }
         return sum;
     }
 
     @Override
-    public KeptHistory history() {
-        List<HistoryAnswer> kept =
-                everywhere(FindHistory::new, HistoryAnswer.class, Deadline.in(deadline));
-        return new KeptHistory(
-                kept.stream().mapToLong(HistoryAnswer::fromMs).max().orElse(0),
-                kept.stream().mapToLong(HistoryAnswer::horizonMs).min().orElse(0));
+    public RetainedHistory history() {
+        List<HistoryResponse> retained =
+                queryAllPartitions(FindHistory::new, HistoryResponse.class, Deadline.in(deadline));
+        return new RetainedHistory(
+                retained.stream().mapToLong(HistoryResponse::fromMs).max().orElse(0),
+                retained.stream().mapToLong(HistoryResponse::historyWindowMs).min().orElse(0));
     }
 
     @Override
@@ -277,12 +277,12 @@ public final class RoutedMetadata implements Metadata {
                 until,
                 id -> {
                     int partition = commands.partitionOf(id, key);
-                    PartsAnswer answer =
-                            asker.ask(
+                    PartsResponse response =
+                            client.query(
                                     new FindParts(partition, id, key, upload, afterPart, partsMax),
-                                    PartsAnswer.class,
+                                    PartsResponse.class,
                                     until);
-                    return new Seen<>(Optional.ofNullable(answer.page()), answer.sealedBy());
+                    return new FencedRead<>(Optional.ofNullable(response.page()), response.fencedBy());
                 });
     }
 
@@ -322,12 +322,12 @@ public final class RoutedMetadata implements Metadata {
     public List<ChunkLocation> chunks(StreamId stream, int firstChunk, int chunkCount) {
         FindChunks query =
                 new FindChunks(commands.partitionOf(stream), stream, firstChunk, chunkCount);
-        return asker.ask(query, ChunksAnswer.class, Deadline.in(deadline)).chunks();
+        return client.query(query, ChunksResponse.class, Deadline.in(deadline)).chunks();
     }
 
     @Override
-    public Metadata only(BucketRow bucket) {
-        return new RoutedMetadata(this, BucketDirectory.only(asker, bucket));
+    public Metadata pinnedTo(BucketRow bucket) {
+        return new RoutedMetadata(this, BucketDirectory.pinnedTo(client, bucket));
     }
 
     @Override
@@ -336,10 +336,10 @@ public final class RoutedMetadata implements Metadata {
     }
 
     @Override
-    public HeldShardsAnswer held(
+    public HeldShardsResponse shardsOnNode(
             int partition, NodeId node, @Nullable ChunkId from, int chunksMax) {
         FindHeldShards query = new FindHeldShards(partition, node, from, chunksMax);
-        return asker.ask(query, HeldShardsAnswer.class, Deadline.in(deadline));
+        return client.query(query, HeldShardsResponse.class, Deadline.in(deadline));
     }
 
     @Override
@@ -353,7 +353,7 @@ public final class RoutedMetadata implements Metadata {
 
     @Override
     public void close() {
-        asker.close();
+        client.close();
         synchronized (this) {
             if (staleOk != null) {
                 staleOk.close();
@@ -367,92 +367,92 @@ public final class RoutedMetadata implements Metadata {
         return !page.entries().isEmpty();
     }
 
-    private Seen<ObjectPage> listOnce(
-            BiFunction<Integer, ListQuery, MetadataQuery> asking, ListQuery query, Deadline until) {
-        int share = Gathering.share(query.keysMax(), commands.objectPartitions());
-        ListQuery first = query.page(query.startAfter(), share);
-        List<ObjectPageAnswer> answers =
-                everywhere(p -> asking.apply(p, first), ObjectPageAnswer.class, until);
-        Gathering<ListedObject> gathering =
-                new Gathering<>(
-                        answers.stream().map(a -> Pages.listing(a.page())).toList(),
+    private FencedRead<ObjectPage> listOnce(
+            BiFunction<Integer, ListQuery, MetadataQuery> queryFactory, ListQuery query, Deadline until) {
+        int keysPerPartition = PageMerger.initialFetchSize(query.keysMax(), commands.objectPartitions());
+        ListQuery first = query.page(query.startAfter(), keysPerPartition);
+        List<ObjectPageResponse> responses =
+                queryAllPartitions(p -> queryFactory.apply(p, first), ObjectPageResponse.class, until);
+        PageMerger<ListedObject> merge =
+                new PageMerger<>(
+                        responses.stream().map(a -> ListingPages.listing(a.page())).toList(),
                         query.keysMax());
-        for (List<Integer> wanting = gathering.wanting();
-                !wanting.isEmpty();
-                wanting = gathering.wanting()) {
-            List<Supplier<ObjectPageAnswer>> calls = new ArrayList<>();
-            for (int p : wanting) {
+        for (List<Integer> incomplete = merge.listsToContinue();
+                !incomplete.isEmpty();
+                incomplete = merge.listsToContinue()) {
+            List<Supplier<ObjectPageResponse>> calls = new ArrayList<>();
+            for (int p : incomplete) {
                 MetadataQuery next =
-                        asking.apply(p, query.page(gathering.after(p), query.keysMax()));
-                calls.add(() -> asker.ask(next, ObjectPageAnswer.class, until));
+                        queryFactory.apply(p, query.page(merge.continuationKey(p), query.keysMax()));
+                calls.add(() -> client.query(next, ObjectPageResponse.class, until));
             }
-            List<ObjectPageAnswer> further = asker.all(calls, until);
+            List<ObjectPageResponse> further = client.inParallel(calls, until);
             for (int i = 0; i < further.size(); i++) {
-                gathering.add(wanting.get(i), Pages.listing(further.get(i).page()));
+                merge.add(incomplete.get(i), ListingPages.listing(further.get(i).page()));
             }
         }
-        return new Seen<>(
-                Pages.page(gathering.page()), anySeal(answers, ObjectPageAnswer::sealedBy));
+        return new FencedRead<>(
+                ListingPages.page(merge.page()), anyFence(responses, ObjectPageResponse::fencedBy));
     }
 
-    private Seen<VersionPage> versionsOnce(VersionsQuery query, Deadline until) {
-        List<VersionPageAnswer> answers =
-                everywhere(p -> new ListVersions(p, query), VersionPageAnswer.class, until);
+    private FencedRead<VersionPage> versionsOnce(VersionsQuery query, Deadline until) {
+        List<VersionPageResponse> responses =
+                queryAllPartitions(p -> new ListVersions(p, query), VersionPageResponse.class, until);
         VersionPage page =
-                Pages.versionPage(
+                ListingPages.versionPage(
                         Listing.merge(
-                                answers.stream().map(a -> Pages.versionListing(a.page())).toList(),
+                                responses.stream().map(a -> ListingPages.versionListing(a.page())).toList(),
                                 query.entriesMax()));
-        return new Seen<>(page, anySeal(answers, VersionPageAnswer::sealedBy));
+        return new FencedRead<>(page, anyFence(responses, VersionPageResponse::fencedBy));
     }
 
-    private Seen<UploadPage> uploadsOnce(UploadsQuery query, Deadline until) {
-        List<UploadPageAnswer> answers =
-                everywhere(p -> new ListUploads(p, query), UploadPageAnswer.class, until);
+    private FencedRead<UploadPage> uploadsOnce(UploadsQuery query, Deadline until) {
+        List<UploadPageResponse> responses =
+                queryAllPartitions(p -> new ListUploads(p, query), UploadPageResponse.class, until);
         UploadPage page =
-                Pages.uploadPage(
+                ListingPages.uploadPage(
                         Listing.merge(
-                                answers.stream().map(a -> Pages.uploadListing(a.page())).toList(),
+                                responses.stream().map(a -> ListingPages.uploadListing(a.page())).toList(),
                                 query.uploadsMax()));
-        return new Seen<>(page, anySeal(answers, UploadPageAnswer::sealedBy));
+        return new FencedRead<>(page, anyFence(responses, UploadPageResponse::fencedBy));
     }
 
-    private <A extends MetadataAnswer> List<A> everywhere(
-            IntFunction<MetadataQuery> query, Class<A> wanted, Deadline until) {
+    private <A extends MetadataResponse> List<A> queryAllPartitions(
+            IntFunction<MetadataQuery> query, Class<A> responseType, Deadline until) {
         List<Supplier<A>> calls = new ArrayList<>();
         for (int i = 0; i < commands.objectPartitions(); i++) {
             MetadataQuery one = query.apply(i);
-            calls.add(() -> asker.ask(one, wanted, until));
+            calls.add(() -> client.query(one, responseType, until));
         }
-        return asker.all(calls, until);
+        return client.inParallel(calls, until);
     }
 
     /**
  * Runs a read in a bucket. If the bucket is fenced, repeats the read in the bucket that now has its name.
  */
-    private <T> T inBucket(BucketId bucket, Deadline until, Function<BucketId, Seen<T>> read) {
+    private <T> T inBucket(BucketId bucket, Deadline until, Function<BucketId, FencedRead<T>> read) {
         BucketId id = bucket;
         while (true) {
-            Seen<T> seen = read.apply(id);
-            if (seen.sealedBy() == null) {
-                return seen.value();
+            FencedRead<T> result = read.apply(id);
+            if (result.fencedBy() == null) {
+                return result.value();
             }
-            BucketRow now =
+            BucketRow current =
                     buckets.successor(id, until)
                             .orElseThrow(() -> new NoSuchBucketException("the bucket was deleted"));
-            if (now.bucket().equals(id)) {
-                return seen.value();
+            if (current.bucket().equals(id)) {
+                return result.value();
             }
-            id = now.bucket();
+            id = current.bucket();
         }
     }
 
-    private static <A> @Nullable DeletionId anySeal(
-            List<A> answers, Function<A, @Nullable DeletionId> sealedBy) {
-        for (A answer : answers) {
-            DeletionId seal = sealedBy.apply(answer);
-            if (seal != null) {
-                return seal;
+    private static <A> @Nullable DeletionId anyFence(
+            List<A> responses, Function<A, @Nullable DeletionId> fencedBy) {
+        for (A response : responses) {
+            DeletionId fence = fencedBy.apply(response);
+            if (fence != null) {
+                return fence;
             }
         }
         return null;
@@ -483,5 +483,5 @@ public final class RoutedMetadata implements Metadata {
                 query.uploadsMax());
     }
 
-    private record Seen<T>(T value, @Nullable DeletionId sealedBy) {}
+    private record FencedRead<T>(T value, @Nullable DeletionId fencedBy) {}
 }

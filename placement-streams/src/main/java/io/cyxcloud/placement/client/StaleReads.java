@@ -1,7 +1,7 @@
 package io.cyxcloud.placement.client;
 
 import io.cyxcloud.events.log.LogPosition;
-import io.cyxcloud.events.query.MetadataAnswer;
+import io.cyxcloud.events.query.MetadataResponse;
 import io.cyxcloud.events.query.MetadataQuery;
 import io.cyxcloud.events.topic.Topic;
 import java.time.Duration;
@@ -26,8 +26,8 @@ final class StaleReads implements MetadataRoute, CommandLog {
     }
 
     @Override
-    public MetadataAnswer ask(MetadataQuery query, Duration within) {
-        return route.askStaleOk(query, within);
+    public MetadataResponse query(MetadataQuery query, Duration within) {
+        return route.queryStaleOk(query, within);
     }
 
     @Override

@@ -2,11 +2,11 @@ package io.cyxcloud.placement.client;
 
 import io.cyxcloud.events.query.Alert;
 import io.cyxcloud.events.query.ChunkCount;
-import io.cyxcloud.events.query.MetadataAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.AlertsAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.BucketsAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.ChunkCountsAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.ObjectCountsAnswer;
+import io.cyxcloud.events.query.MetadataResponse;
+import io.cyxcloud.events.query.MetadataResponse.AlertsResponse;
+import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
+import io.cyxcloud.events.query.MetadataResponse.ChunkCountsResponse;
+import io.cyxcloud.events.query.MetadataResponse.ObjectCountsResponse;
 import io.cyxcloud.events.query.MetadataQuery;
 import io.cyxcloud.events.query.MetadataQuery.FindAlerts;
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
@@ -27,11 +27,11 @@ import java.util.function.ToLongFunction;
  * Queries partition owners for row counts. Owners count on demand, and spend at most a tenth of their time counting. Calls block. Thread-safe.
  */
 public final class StateCounts implements AutoCloseable {
-    private final Asker asker;
+    private final RetryingQueryClient client;
     private final Duration deadline;
 
     StateCounts(MetadataRoute route, Duration deadline) {
-        this.asker = new Asker(route);
+        this.client = new RetryingQueryClient(route);
         this.deadline = deadline;
     }
 
@@ -61,12 +61,12 @@ public final class StateCounts implements AutoCloseable {
  * @throws MetadataUnavailableException if a partition does not respond within the deadline
  */
     public Counted<ChunkCount> chunks(int partitionCount) {
-        return everywhere(
+        return queryAllPartitions(
                 partitionCount,
                 FindChunkCounts::new,
-                ChunkCountsAnswer.class,
-                ChunkCountsAnswer::counts,
-                ChunkCountsAnswer::ageMs);
+                ChunkCountsResponse.class,
+                ChunkCountsResponse::counts,
+                ChunkCountsResponse::ageMs);
     }
 
     /**
@@ -74,12 +74,12 @@ public final class StateCounts implements AutoCloseable {
  * @throws MetadataUnavailableException if a partition does not respond within the deadline
  */
     public Counted<ObjectCount> objects(int partitionCount) {
-        return everywhere(
+        return queryAllPartitions(
                 partitionCount,
                 FindObjectCounts::new,
-                ObjectCountsAnswer.class,
-                ObjectCountsAnswer::counts,
-                ObjectCountsAnswer::ageMs);
+                ObjectCountsResponse.class,
+                ObjectCountsResponse::counts,
+                ObjectCountsResponse::ageMs);
     }
 
     /**
@@ -87,9 +87,9 @@ public final class StateCounts implements AutoCloseable {
  * @throws MetadataUnavailableException if there is no response within the deadline
  */
     public long buckets() {
-        return asker.ask(
+        return client.query(
                         new FindBuckets("", "", null, 0),
-                        BucketsAnswer.class,
+                        BucketsResponse.class,
                         Deadline.in(deadline))
                 .totalCount();
     }
@@ -100,11 +100,11 @@ public final class StateCounts implements AutoCloseable {
      * @throws MetadataUnavailableException if a partition does not respond within the deadline
      */
     public List<Alert> alerts(MetadataTable table, int partitionCount) {
-        return everywhere(
+        return queryAllPartitions(
                         partitionCount,
                         partition -> new FindAlerts(table, partition),
-                        AlertsAnswer.class,
-                        AlertsAnswer::alerts,
+                        AlertsResponse.class,
+                        AlertsResponse::alerts,
                         _ -> 0)
                 .counts()
                 .stream()
@@ -114,24 +114,24 @@ public final class StateCounts implements AutoCloseable {
 
     @Override
     public void close() {
-        asker.close();
+        client.close();
     }
 
-    private <A extends MetadataAnswer, C> Counted<C> everywhere(
+    private <A extends MetadataResponse, C> Counted<C> queryAllPartitions(
             int partitionCount,
             IntFunction<MetadataQuery> query,
-            Class<A> wanted,
+            Class<A> responseType,
             Function<A, List<C>> counts,
             ToLongFunction<A> ageMs) {
         Deadline until = Deadline.in(deadline);
         List<Supplier<A>> calls = new ArrayList<>();
         for (int i = 0; i < partitionCount; i++) {
             int partition = i;
-            calls.add(() -> asker.ask(query.apply(partition), wanted, until));
+            calls.add(() -> client.query(query.apply(partition), responseType, until));
         }
-        List<A> answers = asker.all(calls, until);
+        List<A> responses = client.inParallel(calls, until);
         return new Counted<>(
-                answers.stream().map(counts).flatMap(List::stream).toList(),
-                answers.stream().mapToLong(ageMs).max().orElse(0));
+                responses.stream().map(counts).flatMap(List::stream).toList(),
+                responses.stream().mapToLong(ageMs).max().orElse(0));
     }
 }

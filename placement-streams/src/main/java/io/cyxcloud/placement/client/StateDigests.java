@@ -1,6 +1,6 @@
 package io.cyxcloud.placement.client;
 
-import io.cyxcloud.events.query.MetadataAnswer.DigestAnswer;
+import io.cyxcloud.events.query.MetadataResponse.DigestResponse;
 import io.cyxcloud.events.query.MetadataQuery.FindDigest;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.query.PartitionDigest;
@@ -12,11 +12,11 @@ import java.util.List;
  * Queries partition owners for digests of their state. Digesting a million rows takes seconds, during which the partition keeps folding. Calls block. Thread-safe.
  */
 public final class StateDigests implements AutoCloseable {
-    private final Asker asker;
+    private final RetryingQueryClient client;
     private final Duration deadline;
 
     StateDigests(MetadataRoute route, Duration deadline) {
-        this.asker = new Asker(route);
+        this.client = new RetryingQueryClient(route);
         this.deadline = deadline;
     }
 
@@ -36,13 +36,13 @@ public final class StateDigests implements AutoCloseable {
  * @throws MetadataUnavailableException if there is no response within the deadline
  */
     public PartitionDigest digest(MetadataTable table, int partition) {
-        return asker.ask(
-                        new FindDigest(table, partition), DigestAnswer.class, Deadline.in(deadline))
+        return client.query(
+                        new FindDigest(table, partition), DigestResponse.class, Deadline.in(deadline))
                 .digest();
     }
 
     @Override
     public void close() {
-        asker.close();
+        client.close();
     }
 }

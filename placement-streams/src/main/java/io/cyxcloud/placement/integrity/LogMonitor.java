@@ -40,8 +40,8 @@ public final class LogMonitor implements AutoCloseable {
     private final Admin admin;
     private final EventAudit audit;
     private final HangingTransactions hanging;
-    private Map<TopicPartition, Long> lastEnds = Map.of();
-    private Map<TopicPartition, Long> lastStableEnds = Map.of();
+    private Map<TopicPartition, Long> lastEndOffsets = Map.of();
+    private Map<TopicPartition, Long> lastStableOffsets = Map.of();
     private Map<TopicPartition, RecordAnchor> lastAnchors = Map.of();
 
     /**
@@ -88,20 +88,20 @@ public final class LogMonitor implements AutoCloseable {
     public void checkAll() throws ExecutionException, InterruptedException {
         Map<TopicPartition, Long> acknowledged = evidence.acknowledged();
         Set<TopicPartition> partitions = partitions();
-        Map<TopicPartition, Long> stableEnds = ends(partitions, IsolationLevel.READ_COMMITTED);
-        Map<TopicPartition, Long> ends = ends(partitions, IsolationLevel.READ_UNCOMMITTED);
+        Map<TopicPartition, Long> stableOffsets = endOffsets(partitions, IsolationLevel.READ_COMMITTED);
+        Map<TopicPartition, Long> ends = endOffsets(partitions, IsolationLevel.READ_UNCOMMITTED);
         acknowledged.forEach((partition, offset) -> {
             if (ends.getOrDefault(partition, 0L) <= offset) {
                 check(reader -> reader.checkAcknowledged(partition, offset));
             }
         });
         Set<TopicPartition> moved = new HashSet<>(partitions);
-        moved.removeIf(partition -> Objects.equals(ends.get(partition), lastEnds.get(partition)));
+        moved.removeIf(partition -> Objects.equals(ends.get(partition), lastEndOffsets.get(partition)));
         checkAnchors(moved);
-        Map<TopicPartition, Long> stableBefore = lastStableEnds;
-        lastEnds = ends;
-        lastStableEnds = stableEnds;
-        for (Map.Entry<TopicPartition, Long> stable : stableEnds.entrySet()) {
+        Map<TopicPartition, Long> stableBefore = lastStableOffsets;
+        lastEndOffsets = ends;
+        lastStableOffsets = stableOffsets;
+        for (Map.Entry<TopicPartition, Long> stable : stableOffsets.entrySet()) {
             if (stable.getValue() < ends.getOrDefault(stable.getKey(), 0L)
                     && stable.getValue().equals(stableBefore.get(stable.getKey()))) {
                 abortHanging(stable.getKey());
@@ -170,7 +170,7 @@ public final class LogMonitor implements AutoCloseable {
         return partitions;
     }
 
-    private Map<TopicPartition, Long> ends(Set<TopicPartition> partitions, IsolationLevel isolation)
+    private Map<TopicPartition, Long> endOffsets(Set<TopicPartition> partitions, IsolationLevel isolation)
             throws ExecutionException, InterruptedException {
         Map<TopicPartition, OffsetSpec> latest = new HashMap<>();
         partitions.forEach(partition -> latest.put(partition, OffsetSpec.latest()));

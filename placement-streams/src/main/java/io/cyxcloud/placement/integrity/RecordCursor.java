@@ -32,7 +32,7 @@ final class RecordCursor implements AutoCloseable {
 
     RecordCursor(KafkaAccess kafka) {
         this(
-                kafka.prompt()
+                kafka.withShortTimeout()
                         .reader(
                                 Map.of(
                                         "isolation.level", "read_uncommitted",
@@ -89,6 +89,6 @@ final class RecordCursor implements AutoCloseable {
 
     @Override
     public void close() {
-        KafkaAccess.letGo(consumer);
+        KafkaAccess.closeQuickly(consumer);
     }
 }

@@ -1,8 +1,8 @@
 package io.cyxcloud.placement.projection;
 
-import io.cyxcloud.events.log.FaultPauses;
+import io.cyxcloud.events.log.RestartBackoff;
 import io.cyxcloud.events.log.KafkaAccess;
-import io.cyxcloud.placement.projection.Positions.Position;
+import io.cyxcloud.placement.projection.ProjectionPositions.Position;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -25,35 +25,35 @@ import org.slf4j.LoggerFactory;
  */
 public final class Projection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Projection.class);
-    private static final Duration TURN_PAUSE = Duration.ofSeconds(1);
-    private static final Duration SAID_EVERY = Duration.ofSeconds(10);
-    private static final Duration FORGETS_EVERY = Duration.ofMinutes(1);
+    private static final Duration LOCK_RETRY_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration PROGRESS_LOG_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration ACCESS_LOG_PURGE_INTERVAL = Duration.ofMinutes(1);
     private static final Duration STOP_MAX = Duration.ofSeconds(10);
     private static final long UNKNOWN = -1;
 
     private final ProjectionConfig config;
     private final KafkaAccess kafka;
-    private final Consumer<String> ended;
-    private final FaultPauses pauses = new FaultPauses("the projection");
+    private final Consumer<String> onFailure;
+    private final RestartBackoff backoff = new RestartBackoff("the projection");
     private final CountDownLatch closing = new CountDownLatch(1);
     private final Thread thread;
-    private volatile long behindCount = UNKNOWN;
+    private volatile long lagRecords = UNKNOWN;
 
     /**
  * Starts a projection on its own thread.
- * @param ended receives the reason if the projection stops because of a permanent error
+ * @param onFailure receives the reason if the projection stops because of a permanent error
  */
     public static Projection start(
-            ProjectionConfig config, KafkaAccess kafka, Consumer<String> ended) {
-        Projection projection = new Projection(config, kafka, ended);
+            ProjectionConfig config, KafkaAccess kafka, Consumer<String> onFailure) {
+        Projection projection = new Projection(config, kafka, onFailure);
         projection.thread.start();
         return projection;
     }
 
-    private Projection(ProjectionConfig config, KafkaAccess kafka, Consumer<String> ended) {
+    private Projection(ProjectionConfig config, KafkaAccess kafka, Consumer<String> onFailure) {
         this.config = config;
         this.kafka = kafka;
-        this.ended = ended;
+        this.onFailure = onFailure;
         this.thread = Thread.ofPlatform().name("projection").unstarted(this::run);
     }
 
@@ -63,9 +63,9 @@ public final class Projection implements AutoCloseable {
  */
     public static void reset(ProjectionConfig config) {
         try {
-            Database.migrate(config);
-            try (Connection database = Database.connect(config)) {
-                Database.empty(database);
+            ProjectionDatabase.migrate(config);
+            try (Connection database = ProjectionDatabase.connect(config)) {
+                ProjectionDatabase.truncate(database);
             }
         } catch (SQLException e) {
             throw new ProjectionException(config + ": " + e.getMessage(), e);
@@ -75,15 +75,15 @@ public final class Projection implements AutoCloseable {
     /**
  * Returns the number of log records not yet projected. The result is empty while the log or the database is unavailable, and while another process holds the writer lock.
  */
-    public OptionalLong behindCount() {
-        long known = behindCount;
+    public OptionalLong lagRecords() {
+        long known = lagRecords;
         return known == UNKNOWN ? OptionalLong.empty() : OptionalLong.of(known);
     }
 
     @Override
     public void close() {
         closing.countDown();
-        pauses.close();
+        backoff.close();
         thread.interrupt();
         try {
             if (!thread.join(STOP_MAX)) {
@@ -101,78 +101,78 @@ public final class Projection implements AutoCloseable {
     private void run() {
         while (!isClosing()) {
             try {
-                Database.migrate(config);
-                try (Connection database = Database.connect(config);
-                        LogReader log = new LogReader(kafka)) {
-                    awaitTurn(database);
+                ProjectionDatabase.migrate(config);
+                try (Connection database = ProjectionDatabase.connect(config);
+                        ProjectionLogReader log = new ProjectionLogReader(kafka)) {
+                    awaitWriterLock(database);
                     follow(database, log);
                 }
             } catch (InterruptedException e) {
                 LOG.debug("closing", e);
             } catch (SQLException e) {
-                if (!Database.mayPass(e)) {
-                    end(config + ": " + e.getMessage(), e);
+                if (!ProjectionDatabase.isTransient(e)) {
+                    fail(config + ": " + e.getMessage(), e);
                     return;
                 }
-                pause(e);
+                backOff(e);
             } catch (KafkaException e) {
-                pause(e);
+                backOff(e);
             } catch (RuntimeException e) {
-                end(e.getMessage(), e);
+                fail(e.getMessage(), e);
                 return;
             }
         }
     }
 
-    private void pause(Exception fault) {
-        behindCount = UNKNOWN;
+    private void backOff(Exception failure) {
+        lagRecords = UNKNOWN;
         if (!isClosing()) {
-            pauses.pause(fault);
+            backoff.backoff(failure);
         }
     }
 
-    private void end(@Nullable String why, Exception fault) {
-        behindCount = UNKNOWN;
-        LOG.error("the projection stopped because of a permanent error", fault);
-        ended.accept("projection: " + why);
+    private void fail(@Nullable String reason, Exception failure) {
+        lagRecords = UNKNOWN;
+        LOG.error("the projection stopped because of a permanent error", failure);
+        onFailure.accept("projection: " + reason);
     }
 
-    private void awaitTurn(Connection database) throws SQLException, InterruptedException {
-        if (Database.takeTurn(database)) {
+    private void awaitWriterLock(Connection database) throws SQLException, InterruptedException {
+        if (ProjectionDatabase.tryAcquireWriterLock(database)) {
             return;
         }
         LOG.info("another process is writing to {}; waiting for the writer lock", config);
-        while (!closing.await(TURN_PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
-            if (Database.takeTurn(database)) {
+        while (!closing.await(LOCK_RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (ProjectionDatabase.tryAcquireWriterLock(database)) {
                 return;
             }
         }
     }
 
-    private void follow(Connection database, LogReader log)
+    private void follow(Connection database, ProjectionLogReader log)
             throws SQLException, InterruptedException {
-        log.seek(positions(database, log.beginnings()));
-        long saidNs = System.nanoTime();
-        long forgotNs = saidNs - FORGETS_EVERY.toNanos();
-        boolean level = false;
+        log.seek(positions(database, log.initialPositions()));
+        long lastLoggedNs = System.nanoTime();
+        long lastPurgeNs = lastLoggedNs - ACCESS_LOG_PURGE_INTERVAL.toNanos();
+        boolean caughtUp = false;
         while (!isClosing()) {
-            if (System.nanoTime() - forgotNs >= FORGETS_EVERY.toNanos()) {
-                forgotNs = System.nanoTime();
-                Database.forgetRequests(
-                        database, System.currentTimeMillis() - config.accessLogKept().toMillis());
+            if (System.nanoTime() - lastPurgeNs >= ACCESS_LOG_PURGE_INTERVAL.toNanos()) {
+                lastPurgeNs = System.nanoTime();
+                ProjectionDatabase.deleteAccessLogBefore(
+                        database, System.currentTimeMillis() - config.accessLogRetention().toMillis());
             }
-            Batch batch = log.read();
+            ProjectionBatch batch = log.read();
             if (!batch.steps().isEmpty()) {
                 batch.write(database);
             }
-            long behind = log.behind();
-            behindCount = behind;
-            if (!level && behind == 0) {
-                level = true;
+            long lag = log.lag();
+            lagRecords = lag;
+            if (!caughtUp && lag == 0) {
+                caughtUp = true;
                 LOG.info("{} has caught up with the log", config);
-            } else if (!level && System.nanoTime() - saidNs > SAID_EVERY.toNanos()) {
-                saidNs = System.nanoTime();
-                LOG.info("{} is {} records behind the log", config, behind);
+            } else if (!caughtUp && System.nanoTime() - lastLoggedNs > PROGRESS_LOG_INTERVAL.toNanos()) {
+                lastLoggedNs = System.nanoTime();
+                LOG.info("{} is {} records behind the log", config, lag);
             }
         }
     }
@@ -181,14 +181,14 @@ public final class Projection implements AutoCloseable {
  * Returns the offset at which each partition resumes, and registers partitions that the database does not know yet.
  */
     private static Map<TopicPartition, Long> positions(
-            Connection database, Map<TopicPartition, Position> beginnings) throws SQLException {
-        Map<TopicPartition, Position> known = Positions.read(database);
-        Map<TopicPartition, Position> unknown = new HashMap<>(beginnings);
+            Connection database, Map<TopicPartition, Position> initialPositions) throws SQLException {
+        Map<TopicPartition, Position> known = ProjectionPositions.read(database);
+        Map<TopicPartition, Position> unknown = new HashMap<>(initialPositions);
         unknown.keySet().removeAll(known.keySet());
-        Positions.add(database, unknown);
+        ProjectionPositions.add(database, unknown);
         database.commit();
         Map<TopicPartition, Long> next = new HashMap<>();
-        beginnings.forEach((partition, beginning) -> {
+        initialPositions.forEach((partition, beginning) -> {
             Position position = known.getOrDefault(partition, beginning);
             if (!position.topicId().equals(beginning.topicId())) {
                 throw new ProjectionException(

@@ -7,10 +7,10 @@ import java.time.Duration;
  * @param jdbcUrl the PostgreSQL URL; tables are created in the connection's schema
  * @param user the database user; if empty, the URL or the operating system user determines it
  * @param password the password, or empty for none
- * @param accessLogKept how long access log rows are retained
+ * @param accessLogRetention how long access log rows are retained
  */
 public record ProjectionConfig(
-        String jdbcUrl, String user, String password, Duration accessLogKept) {
+        String jdbcUrl, String user, String password, Duration accessLogRetention) {
     @Override
     public String toString() {
         return jdbcUrl.replaceAll("\\?.*", ""); // The query string may contain a password.

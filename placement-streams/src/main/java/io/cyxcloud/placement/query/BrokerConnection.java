@@ -49,13 +49,13 @@ final class BrokerConnection implements AutoCloseable {
  * @param address one of the broker's addresses
  */
     static BrokerConnection open(
-            Node broker, InetAddress address, ChannelBuilder security, long untilNs)
+            Node broker, InetAddress address, ChannelBuilder security, long deadlineNs)
             throws IOException {
         Selector selector = Selector.open();
         SocketChannel socket = null;
         try {
             socket = SocketChannel.open().setOption(StandardSocketOptions.TCP_NODELAY, true);
-            socket.socket().connect(new InetSocketAddress(address, broker.port()), leftMs(untilNs));
+            socket.socket().connect(new InetSocketAddress(address, broker.port()), remainingMs(deadlineNs));
             SelectionKey key =
                     socket.configureBlocking(false).register(selector, SelectionKey.OP_READ);
             return new BrokerConnection(
@@ -65,7 +65,7 @@ final class BrokerConnection implements AutoCloseable {
                             key,
                             RESPONSE_BYTES_MAX,
                             MemoryPool.NONE,
-                            new Unmetered()));
+                            new NoOpMetadataRegistry()));
         } catch (IOException | RuntimeException e) {
             Utils.closeQuietly(socket, "socket");
             selector.close();
@@ -77,19 +77,19 @@ final class BrokerConnection implements AutoCloseable {
  * Sends a request and waits for its response.
  * @throws org.apache.kafka.common.KafkaException if authentication fails or the response is malformed
  */
-    AbstractResponse exchange(AbstractRequest request, long untilNs) throws IOException {
+    AbstractResponse exchange(AbstractRequest request, long deadlineNs) throws IOException {
         for (channel.prepare(); !channel.ready(); channel.prepare()) {
-            await(untilNs);
+            await(deadlineNs);
         }
         RequestHeader header =
                 new RequestHeader(request.apiKey(), request.version(), CLIENT_ID, requestCount++);
         channel.setSend(new NetworkSend(channel.id(), request.toSend(header)));
         for (channel.write(); channel.maybeCompleteSend() == null; channel.write()) {
-            await(untilNs);
+            await(deadlineNs);
         }
         NetworkReceive response;
         do {
-            await(untilNs);
+            await(deadlineNs);
             channel.read();
             response = channel.maybeCompleteReceive();
         } while (response == null);
@@ -105,28 +105,28 @@ final class BrokerConnection implements AutoCloseable {
     /**
  * Waits until the channel can make progress.
  */
-    private void await(long untilNs) throws IOException {
-        int leftMs = leftMs(untilNs);
+    private void await(long deadlineNs) throws IOException {
+        int remainingMs = remainingMs(deadlineNs);
         selector.selectedKeys().clear();
         if (channel.hasBytesBuffered()) { // TLS has already buffered data.
             selector.selectNow();
         } else {
-            selector.select(leftMs);
+            selector.select(remainingMs);
         }
     }
 
-    private static int leftMs(long untilNs) throws SocketTimeoutException {
-        long leftMs = TimeUnit.NANOSECONDS.toMillis(untilNs - System.nanoTime());
-        if (leftMs <= 0) {
+    private static int remainingMs(long deadlineNs) throws SocketTimeoutException {
+        long remainingMs = TimeUnit.NANOSECONDS.toMillis(deadlineNs - System.nanoTime());
+        if (remainingMs <= 0) {
             throw new SocketTimeoutException("the broker did not respond in time");
         }
-        return Math.toIntExact(leftMs);
+        return Math.toIntExact(remainingMs);
     }
 
     /**
  * Discards the channel metadata that Kafka's clients expose as metrics.
  */
-    private static final class Unmetered implements ChannelMetadataRegistry {
+    private static final class NoOpMetadataRegistry implements ChannelMetadataRegistry {
         @Override
         public void registerCipherInformation(CipherInformation cipher) {}
 

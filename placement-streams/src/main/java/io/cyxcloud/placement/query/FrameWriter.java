@@ -17,16 +17,16 @@ public final class FrameWriter {
     /**
  * How long a single response waits to be batched with other pending responses.
  */
-    private static final long COMPANY_MS_MAX = 1;
+    private static final long LINGER_MS = 1;
 
     private final Context context;
     private final Consumer<Buffer> out;
     private final Queue<Buffer> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
-    private final AtomicBoolean timed = new AtomicBoolean();
-    private final AtomicInteger unanswered = new AtomicInteger();
+    private final AtomicBoolean lingerTimerSet = new AtomicBoolean();
+    private final AtomicInteger pendingResponses = new AtomicInteger();
     private final Runnable sendSoon = this::sendSoon;
-    private volatile boolean ended;
+    private volatile boolean loopClosed;
 
     /**
  * Creates a writer.
@@ -41,32 +41,32 @@ public final class FrameWriter {
  * Queues a query for sending. Returns false if the event loop has shut down.
  */
     @SuppressWarnings("ThreadPriorityCheck") // The yield affects only the batch size.
-    public boolean question(QueryFrames.Head head, byte[] avro) {
-        waiting.add(QueryFrames.frame(head, avro));
+    public boolean sendQuery(QueryFrames.FrameHeader header, byte[] avro) {
+        waiting.add(QueryFrames.frame(header, avro));
         if (Thread.currentThread().isVirtual()) {
             Thread.yield(); // Lets threads that were woken with this one add their queries.
         }
         sendSoon();
-        return !ended;
+        return !loopClosed;
     }
 
     /**
  * Returns the callback that sends the response to a newly received query. It must be called exactly once.
  */
-    Consumer<byte[]> answerTo(int number) {
-        unanswered.incrementAndGet();
-        return avro -> answer(number, avro);
+    Consumer<byte[]> responderFor(int number) {
+        pendingResponses.incrementAndGet();
+        return avro -> sendResponse(number, avro);
     }
 
     /**
  * Queues a response. It lingers briefly, because a fold publishes outcomes one at a time and a packet per outcome would cost as much as the fold itself.
  */
-    private void answer(int number, byte[] avro) {
-        waiting.add(QueryFrames.frame(QueryFrames.Head.answer(number), avro));
-        if (unanswered.decrementAndGet() == 0 || Burst.isUnderWay()) {
-            Burst.atEnd(sendSoon);
-        } else if (timed.compareAndSet(false, true)) {
-            onLoop(_ -> context.owner().setTimer(COMPANY_MS_MAX, _ -> drain(timed)));
+    private void sendResponse(int number, byte[] avro) {
+        waiting.add(QueryFrames.frame(QueryFrames.FrameHeader.forResponse(number), avro));
+        if (pendingResponses.decrementAndGet() == 0 || WakeupBatch.isActive()) {
+            WakeupBatch.atEnd(sendSoon);
+        } else if (lingerTimerSet.compareAndSet(false, true)) {
+            onLoop(_ -> context.owner().setTimer(LINGER_MS, _ -> drain(lingerTimerSet)));
         }
     }
 
@@ -80,12 +80,12 @@ public final class FrameWriter {
         try {
             context.runOnContext(work);
         } catch (RejectedExecutionException e) {
-            ended = true; // The connection closed with the event loop.
+            loopClosed = true; // The connection closed with the event loop.
         }
     }
 
-    private void drain(AtomicBoolean promise) {
-        promise.set(false);
+    private void drain(AtomicBoolean scheduledFlag) {
+        scheduledFlag.set(false);
         Buffer all = Buffer.buffer();
         for (Buffer frame = waiting.poll(); frame != null; frame = waiting.poll()) {
             all.appendBuffer(frame);

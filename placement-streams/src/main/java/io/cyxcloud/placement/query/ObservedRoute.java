@@ -1,8 +1,8 @@
 package io.cyxcloud.placement.query;
 
-import io.cyxcloud.events.query.MetadataAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.NotOwnerAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.UnavailableAnswer;
+import io.cyxcloud.events.query.MetadataResponse;
+import io.cyxcloud.events.query.MetadataResponse.NotOwnerResponse;
+import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.events.query.MetadataQuery;
 import io.cyxcloud.events.trace.TraceContext;
 import io.cyxcloud.placement.client.MetadataRoute;
@@ -18,23 +18,23 @@ import org.jspecify.annotations.Nullable;
  */
 public record ObservedRoute(MetadataRoute route, QueryListener listener) implements MetadataRoute {
     @Override
-    public MetadataAnswer ask(MetadataQuery query, Duration within) {
-        return told(query, () -> route.ask(query, within));
+    public MetadataResponse query(MetadataQuery query, Duration within) {
+        return observe(query, () -> route.query(query, within));
     }
 
     @Override
-    public MetadataAnswer askStaleOk(MetadataQuery query, Duration within) {
-        return told(query, () -> route.askStaleOk(query, within));
+    public MetadataResponse queryStaleOk(MetadataQuery query, Duration within) {
+        return observe(query, () -> route.queryStaleOk(query, within));
     }
 
     /**
- * A failed wait is not reported, because the query is then retried through {@link #ask}.
+ * A failed wait is not reported, because the query is then retried through {@link #query}.
  */
     @Override
-    public Optional<CompletableFuture<Supplier<MetadataAnswer>>> whenCurrent(MetadataQuery query) {
-        long beganNs = System.nanoTime();
+    public Optional<CompletableFuture<Supplier<MetadataResponse>>> whenCurrent(MetadataQuery query) {
+        long startNs = System.nanoTime();
         TraceContext trace = TraceContext.current();
-        Optional<CompletableFuture<Supplier<MetadataAnswer>>> current = route.whenCurrent(query);
+        Optional<CompletableFuture<Supplier<MetadataResponse>>> current = route.whenCurrent(query);
         current.ifPresent(waiting -> {
             // Return the original future, not a dependent stage, so that a caller's cancellation reaches it.
             var _ =
@@ -42,7 +42,7 @@ public record ObservedRoute(MetadataRoute route, QueryListener listener) impleme
                         if (failure == null || waiting.isCancelled()) {
                             Outcome outcome =
                                     failure == null ? Outcome.ANSWERED : Outcome.UNAVAILABLE;
-                            TraceContext.within(trace, () -> tell(query, outcome, beganNs));
+                            TraceContext.within(trace, () -> notifyListener(query, outcome, startNs));
                         }
                     });
         });
@@ -53,8 +53,8 @@ public record ObservedRoute(MetadataRoute route, QueryListener listener) impleme
  * Not reported, because the completion of the query's wait already was.
  */
     @Override
-    public @Nullable MetadataAnswer atHand(MetadataQuery query) {
-        return route.atHand(query);
+    public @Nullable MetadataResponse cachedResponse(MetadataQuery query) {
+        return route.cachedResponse(query);
     }
 
     @Override
@@ -62,20 +62,20 @@ public record ObservedRoute(MetadataRoute route, QueryListener listener) impleme
         route.close();
     }
 
-    private MetadataAnswer told(MetadataQuery query, Supplier<MetadataAnswer> asking) {
-        long beganNs = System.nanoTime();
-        MetadataAnswer answer = asking.get();
+    private MetadataResponse observe(MetadataQuery query, Supplier<MetadataResponse> call) {
+        long startNs = System.nanoTime();
+        MetadataResponse response = call.get();
         Outcome outcome =
-                answer instanceof NotOwnerAnswer
+                response instanceof NotOwnerResponse
                         ? Outcome.NOT_OWNER
-                        : answer instanceof UnavailableAnswer
+                        : response instanceof UnavailableResponse
                                 ? Outcome.UNAVAILABLE
                                 : Outcome.ANSWERED;
-        tell(query, outcome, beganNs);
-        return answer;
+        notifyListener(query, outcome, startNs);
+        return response;
     }
 
-    private void tell(MetadataQuery query, Outcome outcome, long beganNs) {
-        listener.answered(query.getClass(), outcome, System.nanoTime() - beganNs);
+    private void notifyListener(MetadataQuery query, Outcome outcome, long startNs) {
+        listener.onQueryCompleted(query.getClass(), outcome, System.nanoTime() - startNs);
     }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QueryFrames {
     private static final int LENGTH_BYTES = 4;
-    private static final int HEAD_BYTES = 8;
+    private static final int HEADER_BYTES = 8;
 
     /**
  * A stale response is acceptable.
@@ -27,37 +27,37 @@ public final class QueryFrames {
  */
     private static final int TRACED = 2;
 
-    private static final int WITHIN_BITS = 24;
+    private static final int TIMEOUT_BITS = 24;
 
     /**
  * The largest timeout that fits, more than four hours.
  */
-    static final int WITHIN_MS_MAX = (1 << WITHIN_BITS) - 1;
+    static final int TIMEOUT_MS_MAX = (1 << TIMEOUT_BITS) - 1;
 
     /**
  * Receives complete frames.
  */
     public interface Sink {
-        void frame(Head head, byte[] avro);
+        void frame(FrameHeader header, byte[] avro);
     }
 
     /**
  * The header of a frame.
- * @param number the query's id, chosen by the client
+ * @param correlationId the query's id, chosen by the client
  * @param trace the query's trace, or null if it is not traced
  */
-    public record Head(int number, boolean staleOk, int withinMs, @Nullable TraceContext trace) {
+    public record FrameHeader(int correlationId, boolean staleOk, int timeoutMs, @Nullable TraceContext trace) {
         /**
  * Returns the header of a response frame.
  */
-        static Head answer(int number) {
-            return new Head(number, false, 0, null);
+        static FrameHeader forResponse(int correlationId) {
+            return new FrameHeader(correlationId, false, 0, null);
         }
     }
 
     private final int avroBytesMax;
     private final Sink sink;
-    private Buffer left = Buffer.buffer();
+    private Buffer remainder = Buffer.buffer();
 
     /**
  * Creates a decoder.
@@ -68,14 +68,14 @@ public final class QueryFrames {
         this.sink = sink;
     }
 
-    static Buffer frame(Head head, byte[] avro) {
-        String trace = head.trace == null ? "" : head.trace.text();
-        int flags = (head.staleOk ? STALE_OK : 0) | (trace.isEmpty() ? 0 : TRACED);
-        int length = HEAD_BYTES + avro.length + trace.length();
+    static Buffer frame(FrameHeader header, byte[] avro) {
+        String trace = header.trace == null ? "" : header.trace.text();
+        int flags = (header.staleOk ? STALE_OK : 0) | (trace.isEmpty() ? 0 : TRACED);
+        int length = HEADER_BYTES + avro.length + trace.length();
         return Buffer.buffer(LENGTH_BYTES + length)
                 .appendInt(length)
-                .appendInt(head.number)
-                .appendInt(flags << WITHIN_BITS | Math.clamp(head.withinMs, 0, WITHIN_MS_MAX))
+                .appendInt(header.correlationId)
+                .appendInt(flags << TIMEOUT_BITS | Math.clamp(header.timeoutMs, 0, TIMEOUT_MS_MAX))
                 .appendBytes(avro)
                 .appendString(trace);
     }
@@ -85,12 +85,12 @@ public final class QueryFrames {
  * @throws IllegalArgumentException if a frame is malformed or too large
  */
     public void add(Buffer part) {
-        Buffer all = left.length() == 0 ? part : left.appendBuffer(part);
+        Buffer all = remainder.length() == 0 ? part : remainder.appendBuffer(part);
         int at = 0;
         while (all.length() - at >= LENGTH_BYTES) {
             int length = all.getInt(at);
-            if (length < HEAD_BYTES
-                    || length > HEAD_BYTES + avroBytesMax + TraceContext.TEXT_CHARS) {
+            if (length < HEADER_BYTES
+                    || length > HEADER_BYTES + avroBytesMax + TraceContext.TEXT_CHARS) {
                 throw new IllegalArgumentException("invalid frame length of " + length + " bytes");
             }
             int from = at + LENGTH_BYTES;
@@ -98,19 +98,19 @@ public final class QueryFrames {
                 break;
             }
             at = from + length;
-            int flagsAndWithin = all.getInt(from + Integer.BYTES);
-            int flags = flagsAndWithin >>> WITHIN_BITS;
+            int flagsAndTimeout = all.getInt(from + Integer.BYTES);
+            int flags = flagsAndTimeout >>> TIMEOUT_BITS;
             boolean traced =
-                    (flags & TRACED) != 0 && length >= HEAD_BYTES + TraceContext.TEXT_CHARS;
+                    (flags & TRACED) != 0 && length >= HEADER_BYTES + TraceContext.TEXT_CHARS;
             int end = traced ? at - TraceContext.TEXT_CHARS : at;
             sink.frame(
-                    new Head(
+                    new FrameHeader(
                             all.getInt(from),
                             (flags & STALE_OK) != 0,
-                            flagsAndWithin & WITHIN_MS_MAX,
+                            flagsAndTimeout & TIMEOUT_MS_MAX,
                             traced ? TraceContext.parse(all.getString(end, at)) : null),
-                    all.getBytes(from + HEAD_BYTES, end));
+                    all.getBytes(from + HEADER_BYTES, end));
         }
-        left = at == all.length() ? Buffer.buffer() : all.getBuffer(at, all.length());
+        remainder = at == all.length() ? Buffer.buffer() : all.getBuffer(at, all.length());
     }
 }

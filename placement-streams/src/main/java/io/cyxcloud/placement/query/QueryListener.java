@@ -27,5 +27,5 @@ public interface QueryListener {
  * Called when a query completes.
  * @param durationNs the time until the response or, for a small query, until it was ready to be read
  */
-    void answered(Class<? extends MetadataQuery> question, Outcome outcome, long durationNs);
+    void onQueryCompleted(Class<? extends MetadataQuery> queryType, Outcome outcome, long durationNs);
 }

@@ -1,7 +1,7 @@
 package io.cyxcloud.placement.query;
 
-import io.cyxcloud.events.query.MetadataAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.RefusedAnswer;
+import io.cyxcloud.events.query.MetadataResponse;
+import io.cyxcloud.events.query.MetadataResponse.InvalidQueryResponse;
 import io.cyxcloud.events.trace.TraceContext;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.placement.client.MetadataRoute;
@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the query protocol described in {@link QueryWire}. Event loops perform only I/O; {@link Answers} executes the queries on other threads.
+ * Serves the query protocol described in {@link QueryProtocol}. Event loops perform only I/O; {@link QueryExecutor} executes the queries on other threads.
  */
 public final class QueryServer implements AutoCloseable {
     static final Duration DEADLINE_MAX = Duration.ofSeconds(60);
@@ -41,14 +41,14 @@ public final class QueryServer implements AutoCloseable {
     private final Vertx vertx;
     private final HttpServer server;
     private final QueryTls tls;
-    private final Answers answers;
+    private final QueryExecutor executor;
 
     /**
  * Starts the server and returns once it is listening.
  * @throws IllegalStateException if the TLS files are unusable or the address cannot be bound
  */
     public QueryServer(QueryEndpoint bind, TlsFiles tls, MetadataRoute route) {
-        this.answers = new Answers(route);
+        this.executor = new QueryExecutor(route);
         this.vertx =
                 Vertx.vertx(
                         new VertxOptions().setEventLoopPoolSize(2).setPreferNativeTransport(true));
@@ -71,8 +71,8 @@ public final class QueryServer implements AutoCloseable {
             var _ = vertx.close();
             throw new IllegalStateException("interrupted", e);
         }
-        var _ = vertx.setPeriodic(Answers.GIVE_UP_EVERY_MS, _ -> answers.giveUpLate());
-        this.tls.follow(() -> server.updateSSLOptions(this.tls.server(), true));
+        var _ = vertx.setPeriodic(QueryExecutor.EXPIRY_INTERVAL_MS, _ -> executor.expireOverdue());
+        this.tls.watchFiles(() -> server.updateSSLOptions(this.tls.server(), true));
     }
 
     /**
@@ -84,7 +84,7 @@ public final class QueryServer implements AutoCloseable {
 
     @Override
     public void close() {
-        answers.close();
+        executor.close();
         try {
             vertx.close()
                     .toCompletionStage()
@@ -109,8 +109,8 @@ public final class QueryServer implements AutoCloseable {
                 .setInitialSettings(
                         new Http2Settings()
                                 .setMaxConcurrentStreams(STREAMS_PER_CONNECTION_MAX)
-                                .setInitialWindowSize(QueryWire.WINDOW_BYTES))
-                .setHttp2ConnectionWindowSize(QueryWire.WINDOW_BYTES);
+                                .setInitialWindowSize(QueryProtocol.WINDOW_BYTES))
+                .setHttp2ConnectionWindowSize(QueryProtocol.WINDOW_BYTES);
     }
 
     private void handle(HttpServerRequest request) {
@@ -122,22 +122,22 @@ public final class QueryServer implements AutoCloseable {
         } else if (QueryPeer.of(request.connection())
                 .filter(peer -> ROLES.contains(peer.role()))
                 .isEmpty()) {
-            refuse(request, 403);
+            reject(request, 403);
         } else if (!request.method().equals(HttpMethod.POST)) {
-            refuse(request, 404);
-        } else if (QueryWire.PATH.equals(request.path())) {
-            read(request);
-        } else if (QueryWire.STREAM_PATH.equals(request.path())) {
-            converse(request);
+            reject(request, 404);
+        } else if (QueryProtocol.PATH.equals(request.path())) {
+            serveSingleQuery(request);
+        } else if (QueryProtocol.STREAM_PATH.equals(request.path())) {
+            serveStream(request);
         } else {
-            refuse(request, 404);
+            reject(request, 404);
         }
     }
 
     /**
  * Serves a stream of framed queries until the client ends it.
  */
-    private void converse(HttpServerRequest request) {
+    private void serveStream(HttpServerRequest request) {
         Context context = vertx.getOrCreateContext();
         HttpServerResponse response = request.response();
         FrameWriter writer =
@@ -148,25 +148,25 @@ public final class QueryServer implements AutoCloseable {
                                 var _ = response.write(frames);
                             }
                         });
-        QueryFrames questions =
+        QueryFrames frameDecoder =
                 new QueryFrames(
-                        QueryWire.QUERY_BYTES_MAX,
-                        (head, query) ->
+                        QueryProtocol.QUERY_BYTES_MAX,
+                        (header, query) ->
                                 TraceContext.within(
-                                        head.trace(),
+                                        header.trace(),
                                         () ->
-                                                answers.find(
+                                                executor.submit(
                                                         query,
-                                                        head.staleOk(),
-                                                        deadline(head.withinMs()),
-                                                        writer.answerTo(head.number()))));
+                                                        header.staleOk(),
+                                                        deadline(header.timeoutMs()),
+                                                        writer.responderFor(header.correlationId()))));
         request.handler(part -> {
             if (tls.isRevoked(request.connection())) {
                 var _ = request.connection().close();
                 return;
             }
             try {
-                Burst.run(() -> questions.add(part));
+                WakeupBatch.run(() -> frameDecoder.add(part));
             } catch (IllegalArgumentException e) {
                 LOG.warn(
                         "{} sent a malformed query frame: {}",
@@ -183,17 +183,17 @@ public final class QueryServer implements AutoCloseable {
         });
         var _ =
                 response.setChunked(true)
-                        .putHeader("content-type", QueryWire.CONTENT_TYPE)
+                        .putHeader("content-type", QueryProtocol.CONTENT_TYPE)
                         .writeHead();
     }
 
-    private void read(HttpServerRequest request) {
+    private void serveSingleQuery(HttpServerRequest request) {
         Context context = vertx.getOrCreateContext();
         Buffer body = Buffer.buffer();
         request.handler(part -> {
-            if (body.length() + part.length() > QueryWire.QUERY_BYTES_MAX) {
+            if (body.length() + part.length() > QueryProtocol.QUERY_BYTES_MAX) {
                 request.handler(null);
-                refuse(request, 413);
+                reject(request, 413);
             } else {
                 body.appendBuffer(part);
             }
@@ -202,25 +202,25 @@ public final class QueryServer implements AutoCloseable {
             if (request.response().ended()) {
                 return;
             }
-            boolean staleOk = "true".equals(request.getHeader(QueryWire.STALE_OK_HEADER));
-            String withinMs = request.getHeader(QueryWire.DEADLINE_HEADER);
-            Duration within;
+            boolean staleOk = "true".equals(request.getHeader(QueryProtocol.STALE_OK_HEADER));
+            String timeoutMs = request.getHeader(QueryProtocol.DEADLINE_HEADER);
+            Duration timeout;
             try {
-                within = withinMs == null ? DEADLINE_MAX : deadline(Long.parseLong(withinMs));
+                timeout = timeoutMs == null ? DEADLINE_MAX : deadline(Long.parseLong(timeoutMs));
             } catch (NumberFormatException e) {
-                MetadataAnswer refused =
-                        new RefusedAnswer(QueryWire.DEADLINE_HEADER + ": " + withinMs);
-                send(context, request, QueryWire.ANSWER.encode(refused));
+                MetadataResponse rejected =
+                        new InvalidQueryResponse(QueryProtocol.DEADLINE_HEADER + ": " + timeoutMs);
+                send(context, request, QueryProtocol.RESPONSE.encode(rejected));
                 return;
             }
             TraceContext.within(
-                    TraceContext.parse(request.getHeader(QueryWire.TRACE_HEADER)),
+                    TraceContext.parse(request.getHeader(QueryProtocol.TRACE_HEADER)),
                     () ->
-                            answers.find(
+                            executor.submit(
                                     body.getBytes(),
                                     staleOk,
-                                    within,
-                                    answer -> send(context, request, answer)));
+                                    timeout,
+                                    response -> send(context, request, response)));
         });
     }
 
@@ -228,19 +228,19 @@ public final class QueryServer implements AutoCloseable {
         return Duration.ofMillis(Math.clamp(ms, 1, DEADLINE_MAX.toMillis()));
     }
 
-    private static void send(Context context, HttpServerRequest request, byte[] answer) {
-        Buffer bytes = Buffer.buffer(answer);
+    private static void send(Context context, HttpServerRequest request, byte[] response) {
+        Buffer bytes = Buffer.buffer(response);
         context.runOnContext(_ -> {
             if (!request.response().closed()) {
                 var _ =
                         request.response()
-                                .putHeader("content-type", QueryWire.CONTENT_TYPE)
+                                .putHeader("content-type", QueryProtocol.CONTENT_TYPE)
                                 .end(bytes);
             }
         });
     }
 
-    private static void refuse(HttpServerRequest request, int status) {
+    private static void reject(HttpServerRequest request, int status) {
         if (!request.response().ended()) {
             var _ = request.response().setStatusCode(status).end();
         }

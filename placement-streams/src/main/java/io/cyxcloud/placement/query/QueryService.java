@@ -3,33 +3,33 @@ package io.cyxcloud.placement.query;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.query.BucketReply.BucketDone;
 import io.cyxcloud.events.query.IdentityReply;
-import io.cyxcloud.events.query.MetadataAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.AlertsAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.BucketAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.BucketOutcomeAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.ChunkCountsAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.ChunksAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.DigestAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.EntitiesAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.EntityOutcomeAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.HistoryAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.IdentityOutcomeAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.NotOwnerAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.ObjectAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.ObjectCountsAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.ObjectOutcomeAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.ObjectPageAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.OutOfHistoryAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.OutcomeUnknownAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.OwnersAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.PartsAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.RefusedAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.SettingAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.StoredSizeAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.UnavailableAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.UploadPageAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.UsersAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.VersionPageAnswer;
+import io.cyxcloud.events.query.MetadataResponse;
+import io.cyxcloud.events.query.MetadataResponse.AlertsResponse;
+import io.cyxcloud.events.query.MetadataResponse.BucketResponse;
+import io.cyxcloud.events.query.MetadataResponse.BucketOutcomeResponse;
+import io.cyxcloud.events.query.MetadataResponse.ChunkCountsResponse;
+import io.cyxcloud.events.query.MetadataResponse.ChunksResponse;
+import io.cyxcloud.events.query.MetadataResponse.DigestResponse;
+import io.cyxcloud.events.query.MetadataResponse.EntitiesResponse;
+import io.cyxcloud.events.query.MetadataResponse.EntityOutcomeResponse;
+import io.cyxcloud.events.query.MetadataResponse.HistoryResponse;
+import io.cyxcloud.events.query.MetadataResponse.IdentityOutcomeResponse;
+import io.cyxcloud.events.query.MetadataResponse.NotOwnerResponse;
+import io.cyxcloud.events.query.MetadataResponse.ObjectResponse;
+import io.cyxcloud.events.query.MetadataResponse.ObjectCountsResponse;
+import io.cyxcloud.events.query.MetadataResponse.ObjectOutcomeResponse;
+import io.cyxcloud.events.query.MetadataResponse.ObjectPageResponse;
+import io.cyxcloud.events.query.MetadataResponse.OutOfHistoryResponse;
+import io.cyxcloud.events.query.MetadataResponse.OutcomeUnknownResponse;
+import io.cyxcloud.events.query.MetadataResponse.OwnersResponse;
+import io.cyxcloud.events.query.MetadataResponse.PartsResponse;
+import io.cyxcloud.events.query.MetadataResponse.InvalidQueryResponse;
+import io.cyxcloud.events.query.MetadataResponse.SettingResponse;
+import io.cyxcloud.events.query.MetadataResponse.StoredSizeResponse;
+import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
+import io.cyxcloud.events.query.MetadataResponse.UploadPageResponse;
+import io.cyxcloud.events.query.MetadataResponse.UsersResponse;
+import io.cyxcloud.events.query.MetadataResponse.VersionPageResponse;
 import io.cyxcloud.events.query.MetadataQuery;
 import io.cyxcloud.events.query.MetadataQuery.FindAlerts;
 import io.cyxcloud.events.query.MetadataQuery.FindBucket;
@@ -65,7 +65,7 @@ import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.DeletionId;
 import io.cyxcloud.placement.client.MetadataRoute;
-import io.cyxcloud.placement.core.listing.Pages;
+import io.cyxcloud.placement.core.listing.ListingPages;
 import io.cyxcloud.placement.streams.BucketView;
 import io.cyxcloud.placement.streams.ChunkView;
 import io.cyxcloud.placement.streams.IdentityView;
@@ -98,50 +98,50 @@ public final class QueryService implements MetadataRoute {
     /**
  * A tick that was already in flight when the query arrived may be too early for it. The next one cannot be.
  */
-    private static final int NOTES_AWAITED_MAX = 2;
+    private static final int TICKS_AWAITED_MAX = 2;
 
     private final ServedPartitions served;
-    private final LogEnds ends;
+    private final EndOffsetSource endOffsets;
     private final PartitionOwners owners;
-    private final LogTime logTime;
+    private final LogTimeTicker logTime;
 
     public QueryService(
-            ServedPartitions served, LogEnds ends, PartitionOwners owners, LogTime logTime) {
+            ServedPartitions served, EndOffsetSource endOffsets, PartitionOwners owners, LogTimeTicker logTime) {
         this.served = served;
-        this.ends = ends;
+        this.endOffsets = endOffsets;
         this.owners = owners;
-        this.logTime = new SharedLogTime(logTime);
+        this.logTime = new CoalescingLogTimeTicker(logTime);
     }
 
     @Override
-    public MetadataAnswer ask(MetadataQuery query, Duration within) {
-        return answer(query, new Wait(System.nanoTime() + within.toNanos(), true));
+    public MetadataResponse query(MetadataQuery query, Duration timeout) {
+        return execute(query, new WaitPolicy(System.nanoTime() + timeout.toNanos(), true));
     }
 
     @Override
-    public MetadataAnswer askStaleOk(MetadataQuery query, Duration within) {
-        return answer(query, new Wait(System.nanoTime() + within.toNanos(), false));
+    public MetadataResponse queryStaleOk(MetadataQuery query, Duration timeout) {
+        return execute(query, new WaitPolicy(System.nanoTime() + timeout.toNanos(), false));
     }
 
     @Override
-    public Optional<CompletableFuture<Supplier<MetadataAnswer>>> whenCurrent(MetadataQuery query) {
+    public Optional<CompletableFuture<Supplier<MetadataResponse>>> whenCurrent(MetadataQuery query) {
         try {
             return switch (query) {
                 case FindBucket find -> {
                     BucketView view = served.bucket(query.partition());
-                    yield whenEnd(view.open(), Topics.BUCKET_COMMANDS, () -> bucket(view, find));
+                    yield whenCaughtUp(view.open(), Topics.BUCKET_COMMANDS, () -> bucket(view, find));
                 }
                 case FindSetting find -> {
                     BucketView view = served.bucket(query.partition());
-                    yield whenEnd(view.open(), Topics.BUCKET_COMMANDS, () -> setting(view, find));
+                    yield whenCaughtUp(view.open(), Topics.BUCKET_COMMANDS, () -> setting(view, find));
                 }
                 case FindObject find -> {
                     ObjectView view = served.object(query.partition());
-                    yield whenEnd(view.open(), Topics.OBJECT_COMMANDS, () -> object(view, find));
+                    yield whenCaughtUp(view.open(), Topics.OBJECT_COMMANDS, () -> object(view, find));
                 }
                 case FindChunks find -> {
                     ChunkView view = served.chunk(query.partition());
-                    yield whenEnd(view.open(), Topics.PLACEMENTS, () -> chunks(view, find));
+                    yield whenCaughtUp(view.open(), Topics.PLACEMENTS, () -> chunks(view, find));
                 }
                 case FindBucketOutcome find -> {
                     BucketView view = served.bucket(query.partition());
@@ -183,7 +183,7 @@ public final class QueryService implements MetadataRoute {
  * Serves the replies to recent commands from memory.
  */
     @Override
-    public @Nullable MetadataAnswer atHand(MetadataQuery query) {
+    public @Nullable MetadataResponse cachedResponse(MetadataQuery query) {
         if (!(query instanceof FindObjectOutcome find)) {
             return null;
         }
@@ -191,21 +191,21 @@ public final class QueryService implements MetadataRoute {
             return served.object(find.partition())
                     .open()
                     .outcome(find.offset(), find.commandId())
-                    .map(ObjectOutcomeAnswer::new)
+                    .map(ObjectOutcomeResponse::new)
                     .orElse(null);
         } catch (NotServedException e) {
             return null;
         }
     }
 
-    private Optional<CompletableFuture<Supplier<MetadataAnswer>>> whenEnd(
-            OpenPartition<?> open, Topic<?> topic, Supplier<MetadataAnswer> reading) {
-        CompletableFuture<Supplier<MetadataAnswer>> current = new CompletableFuture<>();
+    private Optional<CompletableFuture<Supplier<MetadataResponse>>> whenCaughtUp(
+            OpenPartition<?> open, Topic<?> topic, Supplier<MetadataResponse> read) {
+        CompletableFuture<Supplier<MetadataResponse>> current = new CompletableFuture<>();
         var _ =
-                ends.end(topic, open.partition())
+                endOffsets.endOffset(topic, open.partition())
                         .whenComplete((end, failure) -> {
                             if (failure == null) {
-                                whenApplied(open, end - 1, reading, current);
+                                whenApplied(open, end - 1, read, current);
                             } else {
                                 current.completeExceptionally(failure);
                             }
@@ -213,10 +213,10 @@ public final class QueryService implements MetadataRoute {
         return Optional.of(current);
     }
 
-    private static Optional<CompletableFuture<Supplier<MetadataAnswer>>> whenApplied(
-            OpenPartition<?> open, long offset, Supplier<MetadataAnswer> reading) {
-        CompletableFuture<Supplier<MetadataAnswer>> current = new CompletableFuture<>();
-        whenApplied(open, offset, reading, current);
+    private static Optional<CompletableFuture<Supplier<MetadataResponse>>> whenApplied(
+            OpenPartition<?> open, long offset, Supplier<MetadataResponse> read) {
+        CompletableFuture<Supplier<MetadataResponse>> current = new CompletableFuture<>();
+        whenApplied(open, offset, read, current);
         return Optional.of(current);
     }
 
@@ -226,13 +226,13 @@ public final class QueryService implements MetadataRoute {
     private static void whenApplied(
             OpenPartition<?> open,
             long offset,
-            Supplier<MetadataAnswer> reading,
-            CompletableFuture<Supplier<MetadataAnswer>> current) {
+            Supplier<MetadataResponse> read,
+            CompletableFuture<Supplier<MetadataResponse>> current) {
         CompletableFuture<Void> applied = open.whenApplied(offset);
         var _ =
                 applied.whenComplete((_, failure) -> {
                     if (failure == null) {
-                        current.complete(() -> ifServed(open.partition(), reading));
+                        current.complete(() -> ifServed(open.partition(), read));
                     } else {
                         current.completeExceptionally(failure);
                     }
@@ -240,73 +240,73 @@ public final class QueryService implements MetadataRoute {
         var _ = // Unregister the waiter if the caller cancels.
                 current.whenComplete((_, _) -> {
                     if (current.isCancelled()) {
-                        open.forget(applied);
+                        open.cancelWait(applied);
                     }
                 });
     }
 
-    private static MetadataAnswer ifServed(int partition, Supplier<MetadataAnswer> reading) {
+    private static MetadataResponse ifServed(int partition, Supplier<MetadataResponse> read) {
         try {
-            return reading.get();
+            return read.get();
         } catch (NotServedException | InvalidStateStoreException e) {
-            return new NotOwnerAnswer(partition);
+            return new NotOwnerResponse(partition);
         }
     }
 
     /**
  * Specifies how long, and for which condition, a query waits.
- * @param forEnd whether to wait until all records that were in the log on arrival are applied
+ * @param linearizable whether to wait until all records that were in the log on arrival are applied
  */
-    private record Wait(long untilNs, boolean forEnd) {}
+    private record WaitPolicy(long deadlineNs, boolean linearizable) {}
 
-    private MetadataAnswer answer(MetadataQuery query, Wait wait) {
+    private MetadataResponse execute(MetadataQuery query, WaitPolicy wait) {
         try {
             return switch (query) {
-                case MetadataQuery.OfBuckets ofBuckets -> ofBuckets(ofBuckets, wait);
-                case MetadataQuery.OfIdentity ofIdentity -> ofIdentity(ofIdentity, wait);
-                case MetadataQuery.OfObjects ofObjects -> ofObjects(ofObjects, wait);
+                case MetadataQuery.BucketTableQuery ofBuckets -> executeBucketQuery(ofBuckets, wait);
+                case MetadataQuery.IdentityTableQuery ofIdentity -> executeIdentityQuery(ofIdentity, wait);
+                case MetadataQuery.ObjectTableQuery ofObjects -> executeObjectQuery(ofObjects, wait);
                 case FindChunks find -> chunks(find, wait);
-                case FindHeldShards find -> held(find, wait);
-                case FindDigest find -> digest(find, wait.untilNs());
-                case FindChunkCounts find -> counts(find, wait.untilNs());
-                case FindObjectCounts find -> counts(find, wait.untilNs());
+                case FindHeldShards find -> heldShards(find, wait);
+                case FindDigest find -> digest(find, wait.deadlineNs());
+                case FindChunkCounts find -> counts(find, wait.deadlineNs());
+                case FindObjectCounts find -> counts(find, wait.deadlineNs());
                 case FindAlerts find ->
-                        new AlertsAnswer(served.open(find.table(), find.partition()).alerts());
-                case FindOwners find -> new OwnersAnswer(owners.owners(find.table()));
+                        new AlertsResponse(served.open(find.table(), find.partition()).alerts());
+                case FindOwners find -> new OwnersResponse(owners.owners(find.table()));
             };
         } catch (NotServedException | InvalidStateStoreException e) {
-            return new NotOwnerAnswer(query.partition());
+            return new NotOwnerResponse(query.partition());
         } catch (TimeoutException e) {
-            return new UnavailableAnswer("the partition was not applied in time");
+            return new UnavailableResponse("the partition was not applied in time");
         } catch (ExecutionException e) {
             return e.getCause() instanceof NotServedException
-                    ? new NotOwnerAnswer(query.partition())
-                    : new UnavailableAnswer(String.valueOf(e.getCause()));
+                    ? new NotOwnerResponse(query.partition())
+                    : new UnavailableResponse(String.valueOf(e.getCause()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new UnavailableAnswer("interrupted");
+            return new UnavailableResponse("interrupted");
         }
     }
 
     @Override
     public void close() {
-        ends.close();
+        endOffsets.close();
     }
 
-    private MetadataAnswer ofBuckets(MetadataQuery.OfBuckets query, Wait wait)
+    private MetadataResponse executeBucketQuery(MetadataQuery.BucketTableQuery query, WaitPolicy wait)
             throws InterruptedException, ExecutionException, TimeoutException {
         BucketView view = served.bucket(query.partition());
         return switch (query) {
             case FindBucket find -> {
-                awaitEnd(view.open(), Topics.BUCKET_COMMANDS, wait);
+                awaitCaughtUp(view.open(), Topics.BUCKET_COMMANDS, wait);
                 yield bucket(view, find);
             }
             case FindBuckets find -> {
-                awaitEnd(view.open(), Topics.BUCKET_COMMANDS, wait);
+                awaitCaughtUp(view.open(), Topics.BUCKET_COMMANDS, wait);
                 yield view.buckets(find);
             }
             case FindSetting find -> {
-                awaitEnd(view.open(), Topics.BUCKET_COMMANDS, wait);
+                awaitCaughtUp(view.open(), Topics.BUCKET_COMMANDS, wait);
                 yield setting(view, find);
             }
             case FindBucketOutcome find -> {
@@ -316,32 +316,32 @@ public final class QueryService implements MetadataRoute {
         };
     }
 
-    private static MetadataAnswer bucket(BucketView view, FindBucket find) {
-        return new BucketAnswer(view.bucket(find.name()));
+    private static MetadataResponse bucket(BucketView view, FindBucket find) {
+        return new BucketResponse(view.bucket(find.name()));
     }
 
-    private static MetadataAnswer setting(BucketView view, FindSetting find) {
-        return new SettingAnswer(view.setting(find.name(), find.setting()));
+    private static MetadataResponse setting(BucketView view, FindSetting find) {
+        return new SettingResponse(view.setting(find.name(), find.setting()));
     }
 
-    private MetadataAnswer outcome(BucketView view, FindBucketOutcome find) {
+    private MetadataResponse outcome(BucketView view, FindBucketOutcome find) {
         return view.open()
                 .outcome(find.offset(), find.commandId())
-                .<MetadataAnswer>map(BucketOutcomeAnswer::new)
+                .<MetadataResponse>map(BucketOutcomeResponse::new)
                 .orElseGet(() -> outcomeByRow(view, find));
     }
 
-    private MetadataAnswer ofIdentity(MetadataQuery.OfIdentity query, Wait wait)
+    private MetadataResponse executeIdentityQuery(MetadataQuery.IdentityTableQuery query, WaitPolicy wait)
             throws InterruptedException, ExecutionException, TimeoutException {
         IdentityView view = served.identity(query.partition());
         return switch (query) {
             case FindUsers() -> {
-                awaitEnd(view.open(), Topics.IDENTITY_COMMANDS, wait);
-                yield new UsersAnswer(view.users());
+                awaitCaughtUp(view.open(), Topics.IDENTITY_COMMANDS, wait);
+                yield new UsersResponse(view.users());
             }
             case FindEntities find -> {
-                awaitEnd(view.open(), Topics.IDENTITY_COMMANDS, wait);
-                yield new EntitiesAnswer(
+                awaitCaughtUp(view.open(), Topics.IDENTITY_COMMANDS, wait);
+                yield new EntitiesResponse(
                         view.entities(new Entity(find.kind(), find.from()), find.countMax()));
             }
             case FindIdentityOutcome find -> {
@@ -351,107 +351,107 @@ public final class QueryService implements MetadataRoute {
         };
     }
 
-    private MetadataAnswer outcome(IdentityView view, FindIdentityOutcome find) {
+    private MetadataResponse outcome(IdentityView view, FindIdentityOutcome find) {
         IdentityReply reply =
                 view.open()
                         .outcome(find.offset(), find.commandId())
-                        .orElseGet(() -> view.decided(find.commandId()));
+                        .orElseGet(() -> view.findReply(find.commandId()));
         return switch (reply) {
             case null -> outcomeUnknown(find.offset());
-            case IdentityReply.Closed closed -> new IdentityOutcomeAnswer(closed);
-            case IdentityReply.EntityDone done -> new EntityOutcomeAnswer(done);
+            case IdentityReply.LegacyReply closed -> new IdentityOutcomeResponse(closed);
+            case IdentityReply.EntityDone done -> new EntityOutcomeResponse(done);
         };
     }
 
-    private MetadataAnswer ofObjects(MetadataQuery.OfObjects query, Wait wait)
+    private MetadataResponse executeObjectQuery(MetadataQuery.ObjectTableQuery query, WaitPolicy wait)
             throws InterruptedException, ExecutionException, TimeoutException {
         ObjectView view = served.object(query.partition());
         if (query instanceof FindObjectOutcome find) {
             awaitApplied(view.open(), find.offset(), wait);
             return outcome(view, find);
         }
-        awaitEnd(view.open(), Topics.OBJECT_COMMANDS, wait);
+        awaitCaughtUp(view.open(), Topics.OBJECT_COMMANDS, wait);
         return switch (query) {
             case FindObject find -> object(view, find);
             case FindObjectAsOf find ->
-                    isOver(find.timeMs(), view, wait) ? asOf(view, find) : notOver(find.timeMs());
+                    awaitLogTimePast(find.timeMs(), view, wait) ? asOf(view, find) : logTimeNotReached(find.timeMs());
             case FindHistory _ -> history(view);
-            case FindStoredSize find -> new StoredSizeAnswer(view.size(find.buckets()));
+            case FindStoredSize find -> new StoredSizeResponse(view.size(find.buckets()));
             case ListObjectsAsOf list ->
-                    isOver(list.timeMs(), view, wait) ? asOf(view, list) : notOver(list.timeMs());
+                    awaitLogTimePast(list.timeMs(), view, wait) ? asOf(view, list) : logTimeNotReached(list.timeMs());
             case ListVersions list -> {
-                DeletionId seal = view.sealedBy(list.query().bucket());
-                yield new VersionPageAnswer(Pages.versionPage(view.versions(list.query())), seal);
+                DeletionId fence = view.fencedBy(list.query().bucket());
+                yield new VersionPageResponse(ListingPages.versionPage(view.versions(list.query())), fence);
             }
             case ListObjects list -> {
-                DeletionId seal = view.sealedBy(list.query().bucket());
-                yield new ObjectPageAnswer(Pages.page(view.objects(list.query())), seal);
+                DeletionId fence = view.fencedBy(list.query().bucket());
+                yield new ObjectPageResponse(ListingPages.page(view.objects(list.query())), fence);
             }
             case FindParts find -> parts(view, find);
             case ListUploads list -> {
-                DeletionId seal = view.sealedBy(list.query().bucket());
-                yield new UploadPageAnswer(Pages.uploadPage(view.uploads(list.query())), seal);
+                DeletionId fence = view.fencedBy(list.query().bucket());
+                yield new UploadPageResponse(ListingPages.uploadPage(view.uploads(list.query())), fence);
             }
             case FindObjectOutcome _ -> throw new IllegalStateException("handled above");
         };
     }
 
-    private MetadataAnswer outcome(ObjectView view, FindObjectOutcome find) {
+    private MetadataResponse outcome(ObjectView view, FindObjectOutcome find) {
         return view.open()
                 .outcome(find.offset(), find.commandId())
-                .<MetadataAnswer>map(ObjectOutcomeAnswer::new)
+                .<MetadataResponse>map(ObjectOutcomeResponse::new)
                 .orElseGet(() -> outcomeByRow(view, find));
     }
 
-    private static MetadataAnswer object(ObjectView view, FindObject find) {
-        DeletionId seal = view.sealedBy(find.bucket());
+    private static MetadataResponse object(ObjectView view, FindObject find) {
+        DeletionId fence = view.fencedBy(find.bucket());
         boolean versioned = view.rules(find.bucket()).isVersioned();
         return switch (view.version(find.bucket(), find.key(), find.version())) {
             case ObjectRow row ->
-                    new ObjectAnswer(
+                    new ObjectResponse(
                             row,
-                            seal,
+                            fence,
                             null,
                             versioned,
                             find.version() == null
                                     ? view.expiry(find.bucket(), find.key(), row)
                                     : null);
-            case MarkerRow marker -> new ObjectAnswer(null, seal, marker, versioned, null);
-            case null -> new ObjectAnswer(null, seal, null, versioned, null);
+            case MarkerRow marker -> new ObjectResponse(null, fence, marker, versioned, null);
+            case null -> new ObjectResponse(null, fence, null, versioned, null);
         };
     }
 
     /**
  * Returns whether log time has passed {@code timeMs}. No later command can then precede that time, so an as-of query is repeatable. Log time stands still on an idle partition, so this method appends a tick first if necessary.
  */
-    private boolean isOver(long timeMs, ObjectView view, Wait wait)
+    private boolean awaitLogTimePast(long timeMs, ObjectView view, WaitPolicy wait)
             throws InterruptedException, ExecutionException, TimeoutException {
         for (int i = 0;
-                i < NOTES_AWAITED_MAX && !view.clock().hasPassed(timeMs) && wait.forEnd();
+                i < TICKS_AWAITED_MAX && !view.clock().hasPassed(timeMs) && wait.linearizable();
                 i++) {
-            long noted =
-                    logTime.note(view.open().partition())
-                            .get(wait.untilNs() - System.nanoTime(), TimeUnit.NANOSECONDS);
-            awaitApplied(view.open(), noted, wait);
+            long tickOffset =
+                    logTime.appendTick(view.open().partition())
+                            .get(wait.deadlineNs() - System.nanoTime(), TimeUnit.NANOSECONDS);
+            awaitApplied(view.open(), tickOffset, wait);
         }
         return view.clock().hasPassed(timeMs);
     }
 
-    private static MetadataAnswer notOver(long timeMs) {
-        return new UnavailableAnswer("log time has not passed " + timeMs);
+    private static MetadataResponse logTimeNotReached(long timeMs) {
+        return new UnavailableResponse("log time has not passed " + timeMs);
     }
 
-    private static MetadataAnswer asOf(ObjectView view, FindObjectAsOf find) {
-        DeletionId seal = view.sealedBy(find.bucket());
+    private static MetadataResponse asOf(ObjectView view, FindObjectAsOf find) {
+        DeletionId fence = view.fencedBy(find.bucket());
         boolean versioned = view.rules(find.bucket()).isVersioned();
         ObjectRow row = view.objectAsOf(find.bucket(), find.key(), find.timeMs());
         long erasedMs = row == null ? view.erasedMs(find.bucket(), find.key()) : 0;
-        return inHistory(
+        return checkHistoryWindow(
                 view,
                 find.timeMs(),
-                new ObjectAnswer(
+                new ObjectResponse(
                         row,
-                        seal,
+                        fence,
                         null,
                         versioned,
                         null,
@@ -461,49 +461,49 @@ public final class QueryService implements MetadataRoute {
                                 : view.latestTags(find.bucket(), find.key(), row, find.timeMs())));
     }
 
-    private static MetadataAnswer asOf(ObjectView view, ListObjectsAsOf list) {
-        DeletionId seal = view.sealedBy(list.query().bucket());
-        var page = Pages.page(view.objectsAsOf(list.query(), list.timeMs()));
-        return inHistory(view, list.timeMs(), new ObjectPageAnswer(page, seal));
+    private static MetadataResponse asOf(ObjectView view, ListObjectsAsOf list) {
+        DeletionId fence = view.fencedBy(list.query().bucket());
+        var page = ListingPages.page(view.objectsAsOf(list.query(), list.timeMs()));
+        return checkHistoryWindow(view, list.timeMs(), new ObjectPageResponse(page, fence));
     }
 
     /**
  * Returns the response unless the time is outside the history window. The check follows the read, so that a concurrent purge cannot go unnoticed.
  */
-    private static MetadataAnswer inHistory(ObjectView view, long timeMs, MetadataAnswer answer) {
+    private static MetadataResponse checkHistoryWindow(ObjectView view, long timeMs, MetadataResponse response) {
         long fromMs = view.history().fromMs();
-        return view.clock().logMs(timeMs) < fromMs ? new OutOfHistoryAnswer(fromMs) : answer;
+        return view.clock().logMs(timeMs) < fromMs ? new OutOfHistoryResponse(fromMs) : response;
     }
 
-    private static MetadataAnswer history(ObjectView view) {
+    private static MetadataResponse history(ObjectView view) {
         PartitionHistory history = view.history();
-        return new HistoryAnswer(history.logMs(), view.horizonMs(), history.fromMs());
+        return new HistoryResponse(history.logMs(), view.horizonMs(), history.fromMs());
     }
 
-    private static MetadataAnswer parts(ObjectView view, FindParts find) {
+    private static MetadataResponse parts(ObjectView view, FindParts find) {
         if (find.partsMax() < 0 || find.partsMax() > PARTS_MAX || find.afterPart() < 0) {
-            return new RefusedAnswer("partsMax " + find.partsMax() + ": expected 0..1000");
+            return new InvalidQueryResponse("partsMax " + find.partsMax() + ": expected 0..1000");
         }
-        DeletionId seal = view.sealedBy(find.bucket());
-        return new PartsAnswer(
+        DeletionId fence = view.fencedBy(find.bucket());
+        return new PartsResponse(
                 view.parts(
                         find.bucket(),
                         find.key(),
                         find.upload(),
                         find.afterPart(),
                         find.partsMax()),
-                seal);
+                fence);
     }
 
-    private MetadataAnswer chunks(FindChunks find, Wait wait)
+    private MetadataResponse chunks(FindChunks find, WaitPolicy wait)
             throws InterruptedException, ExecutionException, TimeoutException {
         ChunkView view = served.chunk(find.partition());
-        awaitEnd(view.open(), Topics.PLACEMENTS, wait);
+        awaitCaughtUp(view.open(), Topics.PLACEMENTS, wait);
         return chunks(view, find);
     }
 
-    private static MetadataAnswer chunks(ChunkView view, FindChunks find) {
-        return new ChunksAnswer(
+    private static MetadataResponse chunks(ChunkView view, FindChunks find) {
+        return new ChunksResponse(
                 find.chunkCount() == 0
                         ? List.of()
                         : view.chunks(find.stream(), find.firstChunk(), find.chunkCount()));
@@ -512,36 +512,36 @@ public final class QueryService implements MetadataRoute {
     /**
  * Returns a node's shards, including those from shard events appended before the query arrived.
  */
-    private MetadataAnswer held(FindHeldShards find, Wait wait)
+    private MetadataResponse heldShards(FindHeldShards find, WaitPolicy wait)
             throws InterruptedException, ExecutionException, TimeoutException {
         ChunkView view = served.chunk(find.partition());
-        awaitEnd(view.open(), Topics.PLACEMENTS, wait);
-        awaitEnd(view.heard(), Topics.SHARD_EVENTS, wait);
-        return view.held(find.node(), find.from(), find.chunksMax());
+        awaitCaughtUp(view.open(), Topics.PLACEMENTS, wait);
+        awaitCaughtUp(view.shardEvents(), Topics.SHARD_EVENTS, wait);
+        return view.heldShards(find.node(), find.from(), find.chunksMax());
     }
 
     /**
  * Returns a digest. It is deliberately not linearizable, because callers compare digests by the offsets in them.
  */
-    private MetadataAnswer digest(FindDigest find, long untilNs)
+    private MetadataResponse digest(FindDigest find, long deadlineNs)
             throws InterruptedException, TimeoutException {
-        return new DigestAnswer(served.digests(find.table(), find.partition()).take(untilNs));
+        return new DigestResponse(served.digests(find.table(), find.partition()).take(deadlineNs));
     }
 
-    private MetadataAnswer counts(FindChunkCounts find, long untilNs)
+    private MetadataResponse counts(FindChunkCounts find, long deadlineNs)
             throws InterruptedException, TimeoutException {
-        var counted = served.chunk(find.partition()).counts().take(untilNs);
-        return new ChunkCountsAnswer(counted.counts(), counted.ageMs());
+        var counted = served.chunk(find.partition()).counts().take(deadlineNs);
+        return new ChunkCountsResponse(counted.counts(), counted.ageMs());
     }
 
-    private MetadataAnswer counts(FindObjectCounts find, long untilNs)
+    private MetadataResponse counts(FindObjectCounts find, long deadlineNs)
             throws InterruptedException, TimeoutException {
-        var counted = served.object(find.partition()).counts().take(untilNs);
-        return new ObjectCountsAnswer(counted.counts(), counted.ageMs());
+        var counted = served.object(find.partition()).counts().take(deadlineNs);
+        return new ObjectCountsResponse(counted.counts(), counted.ageMs());
     }
 
-    private MetadataAnswer outcomeUnknown(long offset) {
-        return new OutcomeUnknownAnswer(
+    private MetadataResponse outcomeUnknown(long offset) {
+        return new OutcomeUnknownResponse(
                 served.evidence().finding().isPresent()
                         ? "the event log lost records; an operator must run 'cyxcloud log reconcile'"
                         : "the command at " + offset + " was applied");
@@ -550,19 +550,19 @@ public final class QueryService implements MetadataRoute {
     /**
  * Derives the outcome from the row if this command wrote it last. This is needed after a partition move or a restart.
  */
-    private MetadataAnswer outcomeByRow(BucketView view, FindBucketOutcome find) {
+    private MetadataResponse outcomeByRow(BucketView view, FindBucketOutcome find) {
         BucketRow row = view.bucket(find.name());
         return row != null && row.lastCommand().equals(find.commandId())
-                ? new BucketOutcomeAnswer(new BucketDone(row))
+                ? new BucketOutcomeResponse(new BucketDone(row))
                 : outcomeUnknown(find.offset());
     }
 
-    private MetadataAnswer outcomeByRow(ObjectView view, FindObjectOutcome find) {
+    private MetadataResponse outcomeByRow(ObjectView view, FindObjectOutcome find) {
         boolean versioned = view.rules(find.bucket()).isVersioned();
         VersionRow newest = view.newest(find.bucket(), find.key());
         return newest == null || !newest.lastCommand().equals(find.commandId())
                 ? outcomeUnknown(find.offset())
-                : new ObjectOutcomeAnswer(
+                : new ObjectOutcomeResponse(
                         switch (newest) {
                             case ObjectRow row ->
                                     ObjectWritten.of(row.version(), versioned ? row.name() : null);
@@ -570,24 +570,24 @@ public final class QueryService implements MetadataRoute {
                         });
     }
 
-    private void awaitEnd(OpenPartition<?> open, Topic<?> topic, Wait wait)
+    private void awaitCaughtUp(OpenPartition<?> open, Topic<?> topic, WaitPolicy wait)
             throws InterruptedException, ExecutionException, TimeoutException {
-        if (!wait.forEnd()) {
+        if (!wait.linearizable()) {
             return;
         }
         long end =
-                ends.end(topic, open.partition())
-                        .get(wait.untilNs() - System.nanoTime(), TimeUnit.NANOSECONDS);
+                endOffsets.endOffset(topic, open.partition())
+                        .get(wait.deadlineNs() - System.nanoTime(), TimeUnit.NANOSECONDS);
         awaitApplied(open, end - 1, wait);
     }
 
-    private static void awaitApplied(OpenPartition<?> open, long offset, Wait wait)
+    private static void awaitApplied(OpenPartition<?> open, long offset, WaitPolicy wait)
             throws InterruptedException, ExecutionException, TimeoutException {
         CompletableFuture<Void> applied = open.whenApplied(offset);
         try {
-            applied.get(wait.untilNs() - System.nanoTime(), TimeUnit.NANOSECONDS);
+            applied.get(wait.deadlineNs() - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            open.forget(applied);
+            open.cancelWait(applied);
             throw e;
         }
     }

@@ -85,32 +85,32 @@ public final class QueryTls {
 
     /**
  * Watches the files until the Vert.x instance closes.
- * @param renew reloads the files; called once they have changed and are consistent with each other
+ * @param reload reloads the files; called once they have changed and are consistent with each other
  */
-    public void follow(Supplier<Future<Boolean>> renew) {
+    public void watchFiles(Supplier<Future<Boolean>> reload) {
         vertx.setPeriodic(
                 CHECK_PERIOD_MS,
                 _ -> {
                     try {
                         if (!snapshot.isCurrent()) {
                             TlsSnapshot fresh = TlsSnapshot.read(files);
-                            renew.get()
+                            reload.get()
                                     .onSuccess(_ -> {
                                         snapshot = fresh;
                                         LOG.info(
                                                 "reloaded the TLS files of {}",
                                                 files.certificate());
                                     })
-                                    .onFailure(this::unusable);
+                                    .onFailure(this::logUnusable);
                         }
                     } catch (IOException e) {
-                        unusable(e);
+                        logUnusable(e);
                     }
                 });
     }
 
-    private void unusable(Throwable why) {
-        LOG.warn("TLS files changed and cannot be used: {}", why.getMessage());
+    private void logUnusable(Throwable cause) {
+        LOG.warn("TLS files changed and cannot be used: {}", cause.getMessage());
     }
 
     /**
@@ -118,8 +118,8 @@ public final class QueryTls {
  */
     public boolean isRevoked(HttpConnection connection) {
         try {
-            return connection.peerCertificates().getFirst() instanceof X509Certificate shown
-                    && snapshot.isRevoked(shown);
+            return connection.peerCertificates().getFirst() instanceof X509Certificate certificate
+                    && snapshot.isRevoked(certificate);
         } catch (SSLPeerUnverifiedException e) {
             return false; // A peer without a certificate has no identity to revoke.
         }

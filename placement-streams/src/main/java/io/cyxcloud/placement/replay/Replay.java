@@ -31,40 +31,40 @@ public final class Replay {
     /**
  * The progress of one table.
  * @param recordCount the number of records folded
- * @param offsetsLeft the number of offsets remaining, including transaction markers
+ * @param offsetsRemaining the number of offsets remaining, including transaction markers
  * @param elapsed the time since the replay of this table began
  */
     public record Progress(
-            MetadataTable table, long recordCount, long offsetsLeft, Duration elapsed) {
+            MetadataTable table, long recordCount, long offsetsRemaining, Duration elapsed) {
         public long recordsPerSecond() {
             return elapsed.isZero() ? 0 : recordCount * 1_000_000_000L / elapsed.toNanos();
         }
     }
 
     private static final Duration POLL_MAX = Duration.ofMillis(500);
-    private static final Duration BETWEEN_REPORTS = Duration.ofSeconds(1);
+    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
     private static final int RECORDS_PER_POLL_MAX = 10_000;
     private static final int FETCH_BYTES_MAX = 16 << 20;
 
     /**
  * If no expected record arrives for this long, the log is assumed to be lost.
  */
-    private static final Duration SILENCE_MAX = Duration.ofSeconds(60);
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
 
     private final KafkaAccess kafka;
-    private final Path into;
+    private final Path directory;
     private final GarbageLimits garbage;
     private final Consumer<Progress> reports;
 
     /**
  * Creates a replay.
- * @param into the directory for the stores; must be empty or absent
+ * @param directory the directory for the stores; must be empty or absent
  * @param garbage the garbage collection limits of the live instances
  * @param reports receives progress about once per second and at the end of each table
  */
-    public Replay(KafkaAccess kafka, Path into, GarbageLimits garbage, Consumer<Progress> reports) {
+    public Replay(KafkaAccess kafka, Path directory, GarbageLimits garbage, Consumer<Progress> reports) {
         this.kafka = kafka;
-        this.into = into;
+        this.directory = directory;
         this.garbage = garbage;
         this.reports = reports;
     }
@@ -76,10 +76,10 @@ public final class Replay {
  * @throws IllegalStateException if the log ends before {@code end}
  */
     public List<PartitionDigest> run(ReplayEnd end) throws IOException, InterruptedException {
-        Files.createDirectories(into);
-        try (Stream<Path> there = Files.list(into)) {
-            if (there.findAny().isPresent()) {
-                throw new IOException(into + " is not empty");
+        Files.createDirectories(directory);
+        try (Stream<Path> entries = Files.list(directory)) {
+            if (entries.findAny().isPresent()) {
+                throw new IOException(directory + " is not empty");
             }
         }
         List<PartitionDigest> digests = new ArrayList<>();
@@ -94,8 +94,8 @@ public final class Replay {
     private List<PartitionDigest> fold(
             KafkaConsumer<byte[], byte[]> consumer, MetadataTable table, ReplayEnd end)
             throws InterruptedException {
-        List<String> topics = RefoldedTable.topics(table);
-        Map<TopicPartition, Long> ends = LogRange.ends(consumer, topics, end);
+        List<String> topics = ReplayedTable.topics(table);
+        Map<TopicPartition, Long> ends = ReplayRange.endOffsets(consumer, topics, end);
         consumer.assign(ends.keySet());
         consumer.seekToBeginning(ends.keySet());
         FoldLimits limits =
@@ -103,14 +103,14 @@ public final class Replay {
                         MembershipLimits.DEFAULT,
                         garbage,
                         consumer.partitionsFor(
-                                        RefoldedTable.topics(MetadataTable.OBJECTS).getFirst())
+                                        ReplayedTable.topics(MetadataTable.OBJECTS).getFirst())
                                 .size(),
                         consumer.partitionsFor(
-                                        RefoldedTable.topics(MetadataTable.CHUNKS).getFirst())
+                                        ReplayedTable.topics(MetadataTable.CHUNKS).getFirst())
                                 .size(),
                         _ -> {});
-        try (RefoldedTable folded =
-                new RefoldedTable(table, into, limits, LogRange.numbers(ends, topics.getFirst()))) {
+        try (ReplayedTable folded =
+                new ReplayedTable(table, directory, limits, ReplayRange.partitionNumbers(ends, topics.getFirst()))) {
             read(consumer, table, ends, folded);
             return folded.digests();
         }
@@ -120,28 +120,28 @@ public final class Replay {
             KafkaConsumer<byte[], byte[]> consumer,
             MetadataTable table,
             Map<TopicPartition, Long> ends,
-            RefoldedTable folded) {
-        long beganNs = System.nanoTime();
-        long reportedNs = beganNs;
-        long heardNs = beganNs;
+            ReplayedTable folded) {
+        long startNs = System.nanoTime();
+        long reportedNs = startNs;
+        long lastProgressNs = startNs;
         long count = 0;
         Set<TopicPartition> done = new HashSet<>();
         while (true) {
-            long left = 0;
+            long remaining = 0;
             for (Map.Entry<TopicPartition, Long> end : ends.entrySet()) {
-                long leftHere = end.getValue() - consumer.position(end.getKey());
-                if (leftHere > 0) {
-                    left += leftHere;
+                long remainingInPartition = end.getValue() - consumer.position(end.getKey());
+                if (remainingInPartition > 0) {
+                    remaining += remainingInPartition;
                 } else if (done.add(end.getKey())) {
                     consumer.pause(Set.of(end.getKey()));
                 }
             }
             long nowNs = System.nanoTime();
-            if (left == 0 || nowNs - reportedNs > BETWEEN_REPORTS.toNanos()) {
+            if (remaining == 0 || nowNs - reportedNs > REPORT_INTERVAL.toNanos()) {
                 reportedNs = nowNs;
-                reports.accept(new Progress(table, count, left, Duration.ofNanos(nowNs - beganNs)));
+                reports.accept(new Progress(table, count, remaining, Duration.ofNanos(nowNs - startNs)));
             }
-            if (left == 0) {
+            if (remaining == 0) {
                 return;
             }
             long before = count;
@@ -155,10 +155,10 @@ public final class Replay {
                     }
                 }
             }
-            heardNs = count > before ? nowNs : heardNs;
-            if (nowNs - heardNs > SILENCE_MAX.toNanos()) {
+            lastProgressNs = count > before ? nowNs : lastProgressNs;
+            if (nowNs - lastProgressNs > STALL_TIMEOUT.toNanos()) {
                 throw new IllegalStateException(
-                        "the log stopped returning records " + left + " offsets before the end");
+                        "the log stopped returning records " + remaining + " offsets before the end");
             }
         }
     }

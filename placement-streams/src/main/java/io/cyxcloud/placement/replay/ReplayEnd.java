@@ -20,8 +20,8 @@ public sealed interface ReplayEnd {
     /**
  * Stops directly after the given records. Partitions that are not listed are skipped.
  */
-    record Behind(List<AppliedPosition> positions) implements ReplayEnd {
-        public Behind {
+    record AfterPositions(List<AppliedPosition> positions) implements ReplayEnd {
+        public AfterPositions {
             positions = List.copyOf(positions);
         }
     }

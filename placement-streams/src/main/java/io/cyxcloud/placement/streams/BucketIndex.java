@@ -1,7 +1,7 @@
 package io.cyxcloud.placement.streams;
 
 import io.cyxcloud.events.codec.AvroCodec;
-import io.cyxcloud.events.query.MetadataAnswer.BucketsAnswer;
+import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.state.BucketRow;
 import java.nio.ByteBuffer;
@@ -29,7 +29,7 @@ final class BucketIndex {
         this.rows = rows;
     }
 
-    BucketsAnswer page(FindBuckets query) {
+    BucketsResponse page(FindBuckets query) {
         List<BucketRow> found = new ArrayList<>();
         int max = query.countMax();
         // One extra row shows whether the page is truncated.
@@ -39,7 +39,7 @@ final class BucketIndex {
                 query.after(),
                 row -> found.add(row) && found.size() <= max);
         boolean truncated = found.size() > max;
-        return new BucketsAnswer(
+        return new BucketsResponse(
                 truncated ? found.subList(0, max) : found, truncated, count(query.owner()));
     }
 

@@ -21,33 +21,33 @@ import org.apache.kafka.streams.state.KeyValueStore;
 /**
  * Processes bucket commands: loads the state, decides, folds and stores the events, forwards them, and publishes the reply.
  */
-final class BucketProcessor implements Processor<byte[], byte[], OutKey, byte[]> {
+final class BucketProcessor implements Processor<byte[], byte[], SinkKey, byte[]> {
     private static final RecordDecoder<BucketCommand> COMMAND =
             RecordDecoder.strict(Topics.BUCKET_COMMANDS);
     private static final AvroCodec<BucketEvent> EVENT = AvroCodec.strict(BucketEvent.class);
 
     private final ServedPartitions served;
-    private final LastTold lastTold;
-    private ProcessorContext<OutKey, byte[]> context;
+    private final EmittedOffsets emittedOffsets;
+    private ProcessorContext<SinkKey, byte[]> context;
     private Rows rows;
     private BucketTables tables;
     private BucketView view;
-    private ToldCommands told;
+    private EmittedCommands emitted;
 
     @SuppressWarnings("NullAway.Init") // init() comes before process()
-    BucketProcessor(ServedPartitions served, LastTold lastTold) {
+    BucketProcessor(ServedPartitions served, EmittedOffsets emittedOffsets) {
         this.served = served;
-        this.lastTold = lastTold;
+        this.emittedOffsets = emittedOffsets;
     }
 
     @Override
-    public void init(ProcessorContext<OutKey, byte[]> taskContext) {
+    public void init(ProcessorContext<SinkKey, byte[]> taskContext) {
         KeyValueStore<Bytes, byte[]> store =
                 taskContext.getStateStore(PlacementTopology.BUCKET_STORE);
         context = taskContext;
         rows = new Rows(store);
         tables = new BucketTables(rows);
-        told = new ToldCommands(rows, () -> lastTold.source(Topics.BUCKET_EVENTS, 0));
+        emitted = new EmittedCommands(rows, () -> emittedOffsets.sourceOffset(Topics.BUCKET_EVENTS, 0));
         view = served.openBuckets(taskContext.taskId().partition(), rows);
     }
 
@@ -57,10 +57,10 @@ final class BucketProcessor implements Processor<byte[], byte[], OutKey, byte[]>
         if (at.offset() <= view.open().applied()) {
             return;
         }
-        boolean tells = !told.has(at.offset());
-        Optional<BucketCommand> command = Input.decode(COMMAND, record, at);
+        boolean shouldEmit = !emitted.isAlreadyEmitted(at.offset());
+        Optional<BucketCommand> command = InputRecords.decode(COMMAND, record, at);
         BucketReply reply =
-                command.isPresent() ? apply(command.get(), record, at, tells) : passOver(at);
+                command.isPresent() ? apply(command.get(), record, at, shouldEmit) : skip(at);
         view.open().publish(at.offset(), command.map(BucketCommand::commandId).orElse(null), reply);
     }
 
@@ -73,7 +73,7 @@ final class BucketProcessor implements Processor<byte[], byte[], OutKey, byte[]>
             BucketCommand command,
             Record<byte[], byte[]> record,
             RecordMetadata at,
-            boolean tells) {
+            boolean shouldEmit) {
         Decision<BucketEvent, BucketReply> decision =
                 BucketDecider.decide(
                         tables.bucket(command.name()), tables.ownedCount(command), command);
@@ -82,13 +82,13 @@ final class BucketProcessor implements Processor<byte[], byte[], OutKey, byte[]>
                     decision.events().forEach(tables::store);
                     rows.putPosition(0, at.offset());
                 });
-        if (tells) {
-            OutKey.records(EVENT, decision.events(), record, at).forEach(context::forward);
+        if (shouldEmit) {
+            SinkKey.records(EVENT, decision.events(), record, at).forEach(context::forward);
         }
         return decision.reply();
     }
 
-    private BucketReply passOver(RecordMetadata at) {
+    private BucketReply skip(RecordMetadata at) {
         view.open().write(() -> rows.putPosition(0, at.offset()));
         return new BucketRejected(Rejection.INVALID_ARGUMENT, "the command cannot be decoded");
     }

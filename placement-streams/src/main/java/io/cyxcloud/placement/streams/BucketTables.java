@@ -6,13 +6,13 @@ import io.cyxcloud.events.bucket.BucketEvent;
 import io.cyxcloud.events.bucket.BucketEvent.BucketConfigured;
 import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
 import io.cyxcloud.events.bucket.BucketEvent.BucketDeleted;
-import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionBegun;
+import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionStarted;
 import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionCancelled;
 import io.cyxcloud.events.bucket.BucketEvent.BucketRulesAnnounced;
 import io.cyxcloud.events.bucket.BucketEvent.BucketRulesChanged;
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.codec.AvroCodec;
-import io.cyxcloud.events.query.MetadataAnswer.BucketsAnswer;
+import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.events.state.SettingRow;
@@ -46,7 +46,7 @@ final class BucketTables {
         return rows.find(SETTING, StoreKeys.setting(name, setting));
     }
 
-    BucketsAnswer buckets(FindBuckets query) {
+    BucketsResponse buckets(FindBuckets query) {
         return index.page(query);
     }
 
@@ -71,7 +71,7 @@ final class BucketTables {
                 index.remove(Objects.requireNonNull(before).owner(), deleted.name());
                 dropSettings(deleted.name());
             }
-            case BucketDeletionBegun _,
+            case BucketDeletionStarted _,
                     BucketDeletionCancelled _,
                     BucketRulesChanged _,
                     BucketRulesAnnounced _ -> {}

@@ -2,7 +2,7 @@ package io.cyxcloud.placement.streams;
 
 import io.cyxcloud.events.bucket.BucketSetting;
 import io.cyxcloud.events.query.BucketReply;
-import io.cyxcloud.events.query.MetadataAnswer.BucketsAnswer;
+import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.state.BucketRow;
@@ -17,25 +17,25 @@ import org.jspecify.annotations.Nullable;
 public final class BucketView {
     private final OpenPartition<BucketReply> open;
     private final BucketTables tables;
-    private final DigestTaker digests;
+    private final PartitionDigester digests;
 
     BucketView(OpenPartition<BucketReply> open, Rows rows) {
         this.open = open;
         this.tables = new BucketTables(rows);
         this.digests =
-                new DigestTaker(
+                new PartitionDigester(
                         MetadataTable.BUCKETS,
                         open,
                         rows,
                         List.of(Topics.BUCKET_COMMANDS.name()),
-                        DigestedRows.ALL);
+                        DigestFilter.ALL);
     }
 
     public OpenPartition<BucketReply> open() {
         return open;
     }
 
-    public DigestTaker digests() {
+    public PartitionDigester digests() {
         return digests;
     }
 
@@ -50,7 +50,7 @@ public final class BucketView {
     /**
  * Returns one page of buckets, sorted by name.
  */
-    public BucketsAnswer buckets(FindBuckets query) {
+    public BucketsResponse buckets(FindBuckets query) {
         return open.read(() -> tables.buckets(query));
     }
 }

@@ -3,7 +3,7 @@ package io.cyxcloud.placement.streams;
 import io.cyxcloud.events.chunk.ChunkEvent;
 import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
-import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveOrdered;
+import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveRequested;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardRedirected;
 import io.cyxcloud.events.chunk.PlacementEvent.StreamAbandoned;
 import io.cyxcloud.events.chunk.ShardEvent;
@@ -15,10 +15,10 @@ import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.chunk.StreamEvent.HistoryTrimmed;
 import io.cyxcloud.events.chunk.StreamEvent.NodesDown;
-import io.cyxcloud.events.chunk.StreamEvent.ObjectsFolded;
+import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.node.MembershipCommand;
-import io.cyxcloud.events.node.MembershipCommand.NoteHoldings;
+import io.cyxcloud.events.node.MembershipCommand.ReportDrainProgress;
 import io.cyxcloud.events.node.NodeCommand;
 import io.cyxcloud.events.node.NodeCommand.DeleteShards;
 import io.cyxcloud.events.state.ChunkRow;
@@ -31,9 +31,9 @@ import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
-import io.cyxcloud.placement.core.chunk.ChunkCensus;
+import io.cyxcloud.placement.core.chunk.ChunkHealthEvaluator;
 import io.cyxcloud.placement.core.chunk.ChunkFold;
-import io.cyxcloud.placement.core.chunk.ChunkNews;
+import io.cyxcloud.placement.core.chunk.ChunkTransition;
 import io.cyxcloud.placement.core.chunk.GarbageLimits;
 import io.cyxcloud.placement.core.chunk.StreamFold;
 import java.time.Duration;
@@ -53,7 +53,7 @@ import org.slf4j.LoggerFactory;
  * Folds the placements, shard events and stream events of one chunk partition, forwards the resulting events and publishes the applied offsets. Punctuators run garbage collection and node scans in small steps.
  */
 final class ChunkProcessor
-        implements Processor<byte[], byte[], OutKey, byte[]>, GarbageSweep.Outlet, DownNodes.Eye {
+        implements Processor<byte[], byte[], SinkKey, byte[]>, GarbageSweep.Sink, NodeScanner.Visitor {
     private static final Logger LOG = LoggerFactory.getLogger(ChunkProcessor.class);
     private static final AvroCodec<ShardEvent> SHARD = AvroCodec.strict(ShardEvent.class);
     private static final AvroCodec<ChunkEvent> EVENT = AvroCodec.strict(ChunkEvent.class);
@@ -65,9 +65,9 @@ final class ChunkProcessor
     /**
  * At about 10 ms per step, this scans 5,000 chunks per second alongside regular writes.
  */
-    private static final Duration WALK_TICK = Duration.ofMillis(100);
+    private static final Duration SCAN_TICK = Duration.ofMillis(100);
 
-    private static final int WALKED_CHUNKS_PER_STEP_MAX = 500;
+    private static final int SCANNED_CHUNKS_PER_STEP_MAX = 500;
 
     /**
      * An older retirement is being folded again by a rebuild, and the shard may since have moved
@@ -87,62 +87,62 @@ final class ChunkProcessor
     private final ServedPartitions served;
     private final GarbageLimits limits;
     private final ChunkInputs inputs;
-    private final int walkedChunksPerStepMax;
+    private final int scannedChunksPerStepMax;
     private final long[] applied = new long[SOURCES.size()];
-    private ProcessorContext<OutKey, byte[]> context;
+    private ProcessorContext<SinkKey, byte[]> context;
     private Rows rows;
     private ChunkTables tables;
-    private FoldedObjects folded;
+    private ObjectWatermarks watermarks;
     private ReceivedReferences references;
     private GarbageSweep sweep;
-    private DownNodes down;
+    private NodeScanner down;
     private TrimScan trims;
     private ChunkView view;
-    private Chore sweeping;
-    private Chore walking;
+    private OnDemandPunctuator sweepPunctuator;
+    private OnDemandPunctuator scanPunctuator;
 
     ChunkProcessor(ServedPartitions served, FoldLimits limits) {
-        this(served, limits, WALKED_CHUNKS_PER_STEP_MAX);
+        this(served, limits, SCANNED_CHUNKS_PER_STEP_MAX);
     }
 
     @SuppressWarnings("NullAway.Init") // init() comes before process()
-    ChunkProcessor(ServedPartitions served, FoldLimits limits, int walkedChunksPerStepMax) {
+    ChunkProcessor(ServedPartitions served, FoldLimits limits, int scannedChunksPerStepMax) {
         this.served = served;
         this.limits = limits.garbage();
         this.inputs = ChunkInputs.of(limits.chunkPartitionCount());
-        this.walkedChunksPerStepMax = walkedChunksPerStepMax;
+        this.scannedChunksPerStepMax = scannedChunksPerStepMax;
     }
 
     @Override
-    public void init(ProcessorContext<OutKey, byte[]> taskContext) {
+    public void init(ProcessorContext<SinkKey, byte[]> taskContext) {
         KeyValueStore<Bytes, byte[]> store =
                 taskContext.getStateStore(PlacementTopology.CHUNK_STORE);
         context = taskContext;
         rows = new Rows(store);
         tables = new ChunkTables(rows);
-        folded = new FoldedObjects(tables);
+        watermarks = new ObjectWatermarks(tables);
         references = new ReceivedReferences(rows, served.evidence());
         sweep = new GarbageSweep(tables, limits, this);
-        down = new DownNodes(tables, walkedChunksPerStepMax);
+        down = new NodeScanner(tables, scannedChunksPerStepMax);
         trims = new TrimScan(rows, tables);
         for (int source = 0; source < applied.length; source++) {
             applied[source] = rows.position(source);
         }
-        view = served.openChunks(taskContext.taskId().partition(), rows, down::away);
-        sweeping = new Chore(taskContext, SWEEP_TICK, this::sweepOn);
-        walking = new Chore(taskContext, WALK_TICK, this::walkOn);
-        wakeChores();
+        view = served.openChunks(taskContext.taskId().partition(), rows, down::unavailable);
+        sweepPunctuator = new OnDemandPunctuator(taskContext, SWEEP_TICK, this::sweepStep);
+        scanPunctuator = new OnDemandPunctuator(taskContext, SCAN_TICK, this::scanStep);
+        wakePunctuators();
     }
 
     /**
  * Schedules the punctuators that have work. Work becomes due only when rows change, since log time is stored in a row too.
  */
-    private void wakeChores() {
-        if (tables.mayHaveDue(folded.timeMs())) {
-            sweeping.wake();
+    private void wakePunctuators() {
+        if (tables.mayHaveDue(watermarks.timeMs())) {
+            sweepPunctuator.wake();
         }
-        if (down.hasWalks() || trims.isPending()) {
-            walking.wake();
+        if (down.hasWork() || trims.isPending()) {
+            scanPunctuator.wake();
         }
     }
 
@@ -153,21 +153,21 @@ final class ChunkProcessor
         return served.evidence().finding().isPresent();
     }
 
-    private boolean sweepOn(long nowMs) {
+    private boolean sweepStep(long nowMs) {
         if (isDeletionHeld()) {
             return false; // A reconciliation restarts this task.
         }
         // A broker clock that jumped ahead must not expire every history window at once.
-        long logMs = Math.min(folded.timeMs(), nowMs);
-        view.open().write(() -> sweep.step(logMs, folded.isCurrent(nowMs)));
-        return tables.mayHaveDue(folded.timeMs());
+        long logMs = Math.min(watermarks.timeMs(), nowMs);
+        view.open().write(() -> sweep.step(logMs, watermarks.isCurrent(nowMs)));
+        return tables.mayHaveDue(watermarks.timeMs());
     }
 
-    private boolean walkOn(long nowMs) {
-        view.open().write(() -> down.step(this, Math.min(folded.timeMs(), nowMs)));
+    private boolean scanStep(long nowMs) {
+        view.open().write(() -> down.step(this, Math.min(watermarks.timeMs(), nowMs)));
         view.open().write(trims::step);
-        wakeChores();
-        return down.hasWalks() || trims.isPending();
+        wakePunctuators();
+        return down.hasWork() || trims.isPending();
     }
 
     @Override
@@ -178,10 +178,10 @@ final class ChunkProcessor
             return;
         }
         view.open().write(() -> fold(source, record, at));
-        wakeChores();
+        wakePunctuators();
         switch (source) {
             case 0 -> view.open().publish(at.offset(), null);
-            case 1 -> view.heard().publish(at.offset(), null);
+            case 1 -> view.shardEvents().publish(at.offset(), null);
             default -> {}
         }
     }
@@ -189,10 +189,10 @@ final class ChunkProcessor
     private void fold(int source, Record<byte[], byte[]> record, RecordMetadata at) {
         switch (source) {
             case 0 ->
-                    Input.decode(inputs.placements(), record, at)
+                    InputRecords.decode(inputs.placements(), record, at)
                             .ifPresent(e -> fold(e, record, at));
-            case 1 -> Input.decode(inputs.shards(), record, at).ifPresent(e -> fold(e, record, at));
-            default -> Input.decode(inputs.streams(), record, at).ifPresent(this::fold);
+            case 1 -> InputRecords.decode(inputs.shards(), record, at).ifPresent(e -> fold(e, record, at));
+            default -> InputRecords.decode(inputs.streams(), record, at).ifPresent(this::fold);
         }
         applied[source] = at.offset();
         rows.putPosition(source, at.offset());
@@ -204,29 +204,29 @@ final class ChunkProcessor
     }
 
     @Override
-    public void tell(ChunkEvent event) {
-        tell(
+    public void emit(ChunkEvent event) {
+        emit(
                 event,
                 context.currentSystemTimeMs(),
-                OutKey.eventId(event.getClass().getSimpleName() + "/" + event.chunk()));
+                SinkKey.eventId(event.getClass().getSimpleName() + "/" + event.chunk()));
     }
 
     @Override
-    public void become(ChunkId chunk, ChunkRow before, ChunkRow after) {
-        ChunkNews news = ChunkNews.of(chunk, before, after, down.away());
-        tables.put(chunk, news.row());
-        for (ChunkEvent event : news.events()) {
+    public void updateChunk(ChunkId chunk, ChunkRow before, ChunkRow after) {
+        ChunkTransition transition = ChunkTransition.of(chunk, before, after, down.unavailable());
+        tables.put(chunk, transition.row());
+        for (ChunkEvent event : transition.events()) {
             // A chunk's shards become overdue only once, so this id is unique.
             String id = "overdue/" + event.getClass().getSimpleName() + "/" + chunk;
-            tell(event, context.currentSystemTimeMs(), OutKey.eventId(id));
+            emit(event, context.currentSystemTimeMs(), SinkKey.eventId(id));
         }
     }
 
     @Override
-    public void tell(DeleteShards command) {
+    public void emit(DeleteShards command) {
         context.forward(
                 new Record<>(
-                        new OutKey(OutKey.BY_KEY, RecordKeys.ofText(command.node().value())),
+                        new SinkKey(SinkKey.BY_KEY, RecordKeys.ofText(command.node().value())),
                         COMMAND.encode(command),
                         context.currentSystemTimeMs()),
                 PlacementTopology.NODE_COMMAND_SINK);
@@ -234,14 +234,14 @@ final class ChunkProcessor
 
     private void fold(StreamEvent event) {
         switch (event) {
-            case ObjectsFolded watermark -> {
+            case ObjectWatermark watermark -> {
                 if (references.accepts(watermark)) {
-                    folded.apply(watermark);
+                    watermarks.apply(watermark);
                 }
             }
-            case NodesDown said -> down.apply(said);
+            case NodesDown nodesDown -> down.apply(nodesDown);
             case HistoryTrimmed trim -> trims.apply(trim);
-            case StreamEvent.OfStream ofStream -> {
+            case StreamEvent.ForStream ofStream -> {
                 references.add(ofStream);
                 StreamRow before = tables.stream(ofStream.stream());
                 StreamRow after =
@@ -261,7 +261,7 @@ final class ChunkProcessor
         ChunkRow after = ChunkFold.apply(before, event);
         StreamId stream = event.chunk().stream();
         StreamRow row = tables.stream(stream);
-        StreamRow now =
+        StreamRow updated =
                 switch (event) {
                     case ChunkPlaced placed ->
                             trims.applyTo(
@@ -271,13 +271,13 @@ final class ChunkProcessor
                             StreamFold.abandoned(row == null ? StreamRow.EMPTY : row);
                     case ShardRedirected moved ->
                             row == null ? StreamFold.unplaced(sinceMs(moved.atMs()), limits) : row;
-                    case ShardMoveOrdered moved ->
+                    case ShardMoveRequested moved ->
                             row == null ? StreamFold.unplaced(sinceMs(moved.atMs()), limits) : row;
                 };
-        if (StreamFold.isGoing(now)) {
-            now = StreamFold.turnedUp(now, event.chunk().index(), folded.timeMs());
+        if (StreamFold.isBeingDeleted(updated)) {
+            updated = StreamFold.lateShardFound(updated, event.chunk().index(), watermarks.timeMs());
         }
-        tables.replace(stream, row, StreamFold.heldBy(now, after.nodes()));
+        tables.replace(stream, row, StreamFold.heldBy(updated, after.nodes()));
         store(event.chunk(), before, after, record, at);
     }
 
@@ -286,18 +286,18 @@ final class ChunkProcessor
         ChunkRow found = tables.chunk(chunk);
         ChunkRow before = found == null ? ChunkRow.EMPTY : found;
         ChunkRow after = ChunkFold.apply(before, event);
-        boolean turnedUp = found == null || before.released();
-        if (turnedUp || after.holders().size() > before.holders().size()) {
+        boolean appeared = found == null || before.released();
+        if (appeared || after.holders().size() > before.holders().size()) {
             StreamRow stream = tables.stream(chunk.stream());
-            if (found == null && !isNews(event, stream)) {
+            if (found == null && !warrantsRow(event, stream)) {
                 return;
             }
-            StreamRow now =
+            StreamRow updated =
                     stream == null ? StreamFold.unplaced(sinceMs(event.atMs()), limits) : stream;
-            if (turnedUp && event instanceof ShardStored && StreamFold.isGoing(now)) {
-                now = StreamFold.turnedUp(now, chunk.index(), folded.timeMs());
+            if (appeared && event instanceof ShardStored && StreamFold.isBeingDeleted(updated)) {
+                updated = StreamFold.lateShardFound(updated, chunk.index(), watermarks.timeMs());
             }
-            tables.replace(chunk.stream(), stream, StreamFold.heldBy(now, after.nodes()));
+            tables.replace(chunk.stream(), stream, StreamFold.heldBy(updated, after.nodes()));
         }
         store(chunk, before, after, record, at);
         if (event instanceof ShardRetired
@@ -308,7 +308,7 @@ final class ChunkProcessor
         if (after.released() && after.holders().isEmpty()) {
             StreamRow stream = tables.stream(chunk.stream());
             if (stream != null) {
-                long nowMs = folded.timeMs();
+                long nowMs = watermarks.timeMs();
                 tables.replace(
                         chunk.stream(), stream, StreamFold.chunkDeleted(stream, nowMs, limits));
             }
@@ -318,7 +318,7 @@ final class ChunkProcessor
     /**
  * Returns whether an event for an unknown chunk requires creating a row.
  */
-    private static boolean isNews(ShardEvent event, @Nullable StreamRow stream) {
+    private static boolean warrantsRow(ShardEvent event, @Nullable StreamRow stream) {
         boolean kept = stream == null || stream.phase() == StreamPhase.KEPT;
         return switch (event) {
             case ShardStored _ -> true;
@@ -330,8 +330,8 @@ final class ChunkProcessor
     /**
  * Returns the time from which an unplaced stream's lease counts. A node's clock may be years behind, and its event may precede the placement. Keeping the stream too long is harmless, and the placement later supplies the real lease.
  */
-    private long sinceMs(long saidMs) {
-        return Math.max(saidMs, Math.max(folded.timeMs(), context.currentSystemTimeMs()));
+    private long sinceMs(long reportedMs) {
+        return Math.max(reportedMs, Math.max(watermarks.timeMs(), context.currentSystemTimeMs()));
     }
 
     private void store(
@@ -340,53 +340,53 @@ final class ChunkProcessor
             ChunkRow after,
             Record<byte[], byte[]> record,
             RecordMetadata at) {
-        ChunkNews news = ChunkNews.of(chunk, before, after, down.away());
-        if (news.row().equals(before)) {
+        ChunkTransition transition = ChunkTransition.of(chunk, before, after, down.unavailable());
+        if (transition.row().equals(before)) {
             return;
         }
-        tables.put(chunk, news.row());
-        for (int i = 0; i < news.events().size(); i++) {
-            Headers id = OutKey.eventId(at.topic(), at.partition(), at.offset(), i);
-            tell(news.events().get(i), record.timestamp(), id);
+        tables.put(chunk, transition.row());
+        for (int i = 0; i < transition.events().size(); i++) {
+            Headers id = SinkKey.eventId(at.topic(), at.partition(), at.offset(), i);
+            emit(transition.events().get(i), record.timestamp(), id);
         }
-        retireSpare(chunk, news.row());
+        retireSurplusCopies(chunk, transition.row());
     }
 
     /**
  * Visits a chunk during a node scan. Emits chunk events if the currently unavailable nodes change the chunk's health.
  */
     @Override
-    public void look(ChunkId chunk, ChunkRow row) {
-        retireSpare(chunk, row);
+    public void visit(ChunkId chunk, ChunkRow row) {
+        retireSurplusCopies(chunk, row);
         for (ShardHolder holder : row.holders()) {
-            if (holder.retired() && down.away().stays(holder.node())) { // The earlier deletion may have failed.
+            if (holder.retired() && down.unavailable().isStable(holder.node())) { // The earlier deletion may have failed.
                 delete(new ShardId(chunk, holder.index()), holder.node());
             }
         }
-        ChunkNews news = ChunkNews.of(chunk, row, row, down.away());
-        if (news.row().equals(row)) {
+        ChunkTransition transition = ChunkTransition.of(chunk, row, row, down.unavailable());
+        if (transition.row().equals(row)) {
             return;
         }
-        tables.put(chunk, news.row());
-        for (ChunkEvent event : news.events()) {
+        tables.put(chunk, transition.row());
+        for (ChunkEvent event : transition.events()) {
             // Emitted at most once per epoch, because the row records the last emitted health.
             String id = down.epoch() + "/" + event.getClass().getSimpleName() + "/" + chunk;
-            tell(
+            emit(
                     event,
                     context.currentSystemTimeMs(),
-                    OutKey.eventId(Topics.CLUSTER_MAP.name() + "/" + id));
+                    SinkKey.eventId(Topics.CLUSTER_MAP.name() + "/" + id));
         }
     }
 
     @Override
-    public void counted(NodeId node, long shardCount, long bytes) {
+    public void onDrainCounted(NodeId node, long shardCount, long bytes) {
         long nowMs = context.currentSystemTimeMs();
-        NoteHoldings count =
-                new NoteHoldings(
+        ReportDrainProgress count =
+                new ReportDrainProgress(
                         node, context.taskId().partition(), down.epoch(), shardCount, bytes, nowMs);
         context.forward(
                 new Record<>(
-                        new OutKey(0, RecordKeys.ofText(node.value())),
+                        new SinkKey(0, RecordKeys.ofText(node.value())),
                         HOLDINGS.encode(count),
                         nowMs),
                 PlacementTopology.HOLDINGS_SINK);
@@ -395,9 +395,9 @@ final class ChunkProcessor
     /**
  * Emits ShardRetired for surplus copies. The row changes only when that event is consumed. This orders it with the nodes' own shard events and protects a shard's last copy. Until then the event may be emitted again, which is harmless.
  */
-    private void retireSpare(ChunkId chunk, ChunkRow row) {
+    private void retireSurplusCopies(ChunkId chunk, ChunkRow row) {
         long nowMs = context.currentSystemTimeMs();
-        for (ShardHolder copy : ChunkCensus.spare(row, down.away())) {
+        for (ShardHolder copy : ChunkHealthEvaluator.surplusCopies(row, down.unavailable())) {
             ShardEvent event =
                     new ShardRetired(new ShardId(chunk, copy.index()), copy.node(), nowMs);
             context.forward(
@@ -408,17 +408,17 @@ final class ChunkProcessor
 
     private void delete(ShardId shard, NodeId node) {
         if (!isDeletionHeld()) {
-            tell(new DeleteShards(node, List.of(shard), context.currentSystemTimeMs()));
+            emit(new DeleteShards(node, List.of(shard), context.currentSystemTimeMs()));
         }
     }
 
-    private void tell(ChunkEvent event, long atMs, Headers id) {
+    private void emit(ChunkEvent event, long atMs, Headers id) {
         context.forward(
                 new Record<>(key(event.chunk().stream()), EVENT.encode(event), atMs, id),
                 PlacementTopology.CHUNK_EVENT_SINK);
     }
 
-    private OutKey key(StreamId stream) {
-        return new OutKey(context.taskId().partition(), RecordKeys.ofStream(stream));
+    private SinkKey key(StreamId stream) {
+        return new SinkKey(context.taskId().partition(), RecordKeys.ofStream(stream));
     }
 }

@@ -2,10 +2,10 @@ package io.cyxcloud.placement.streams;
 
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.state.ChunkRow;
-import io.cyxcloud.events.state.DownRow;
-import io.cyxcloud.events.state.FoldedRow;
+import io.cyxcloud.events.state.NodesDownRow;
+import io.cyxcloud.events.state.WatermarkRow;
 import io.cyxcloud.events.state.StreamRow;
-import io.cyxcloud.events.state.WalkRow;
+import io.cyxcloud.events.state.ScanCursorRow;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.StreamId;
@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChunkTables {
     private static final AvroCodec<StreamRow> STREAM = AvroCodec.strict(StreamRow.class);
-    private static final AvroCodec<DownRow> DOWN = AvroCodec.strict(DownRow.class);
-    private static final AvroCodec<WalkRow> WALK = AvroCodec.strict(WalkRow.class);
-    private static final AvroCodec<FoldedRow> FOLDED = AvroCodec.strict(FoldedRow.class);
+    private static final AvroCodec<NodesDownRow> DOWN = AvroCodec.strict(NodesDownRow.class);
+    private static final AvroCodec<ScanCursorRow> SCAN = AvroCodec.strict(ScanCursorRow.class);
+    private static final AvroCodec<WatermarkRow> WATERMARK = AvroCodec.strict(WatermarkRow.class);
 
     /**
  * A chunk's index in its stream, and its row.
@@ -101,9 +101,9 @@ final class ChunkTables {
         List<NodeId> nodesAfter = after == null ? List.of() : after.nodes();
         if (!nodesBefore.equals(nodesAfter)) {
             without(nodesBefore, nodesAfter)
-                    .forEach(node -> rows.drop(StoreKeys.held(node, stream)));
+                    .forEach(node -> rows.drop(StoreKeys.streamOnNode(node, stream)));
             without(nodesAfter, nodesBefore)
-                    .forEach(node -> rows.mark(StoreKeys.held(node, stream)));
+                    .forEach(node -> rows.mark(StoreKeys.streamOnNode(node, stream)));
         }
         if (after == null) {
             rows.drop(StoreKeys.stream(stream));
@@ -143,63 +143,63 @@ final class ChunkTables {
     /**
  * Returns the streams with shards on a node, starting at {@code first}, in unsigned id order.
  */
-    List<StreamId> held(NodeId node, StreamId first, int countMax) {
-        List<StreamId> held = new ArrayList<>();
+    List<StreamId> streamsOn(NodeId node, StreamId first, int countMax) {
+        List<StreamId> streams = new ArrayList<>();
         rows.scan(
-                StoreKeys.held(node, first),
-                StoreKeys.after(StoreKeys.heldBy(node)),
+                StoreKeys.streamOnNode(node, first),
+                StoreKeys.after(StoreKeys.streamsOnNode(node)),
                 (key, _) -> {
-                    held.add(StoreKeys.heldStream(key));
-                    return held.size() < countMax;
+                    streams.add(StoreKeys.streamOfNodeIndexKey(key));
+                    return streams.size() < countMax;
                 });
-        return held;
+        return streams;
     }
 
-    DownRow down() {
-        DownRow row = rows.find(DOWN, StoreKeys.nodesDown());
-        return row == null ? DownRow.NONE : row;
+    NodesDownRow down() {
+        NodesDownRow row = rows.find(DOWN, StoreKeys.nodesDown());
+        return row == null ? NodesDownRow.NONE : row;
     }
 
-    void putDown(DownRow row) {
+    void putDown(NodesDownRow row) {
         rows.put(DOWN, StoreKeys.nodesDown(), row);
     }
 
     /**
  * Returns the unfinished scans by node.
  */
-    NavigableMap<NodeId, WalkRow> walks() {
-        NavigableMap<NodeId, WalkRow> walks = new TreeMap<>();
+    NavigableMap<NodeId, ScanCursorRow> scans() {
+        NavigableMap<NodeId, ScanCursorRow> scans = new TreeMap<>();
         Bytes table = StoreKeys.table('w');
         rows.scan(
                 table,
                 StoreKeys.after(table),
                 (key, row) -> {
-                    walks.put(StoreKeys.walkNode(key), WALK.decode(row));
+                    scans.put(StoreKeys.nodeOfScanKey(key), SCAN.decode(row));
                     return true;
                 });
-        return walks;
+        return scans;
     }
 
-    void putWalk(NodeId node, WalkRow row) {
-        rows.put(WALK, StoreKeys.walk(node), row);
+    void putScan(NodeId node, ScanCursorRow row) {
+        rows.put(SCAN, StoreKeys.nodeScan(node), row);
     }
 
-    void dropWalk(NodeId node) {
-        rows.drop(StoreKeys.walk(node));
+    void dropScan(NodeId node) {
+        rows.drop(StoreKeys.nodeScan(node));
     }
 
-    @Nullable FoldedRow folded(int objectPartition) {
-        return rows.find(FOLDED, StoreKeys.folded(objectPartition));
+    @Nullable WatermarkRow watermark(int objectPartition) {
+        return rows.find(WATERMARK, StoreKeys.watermark(objectPartition));
     }
 
-    void putFolded(int objectPartition, FoldedRow row) {
-        rows.put(FOLDED, StoreKeys.folded(objectPartition), row);
+    void putWatermark(int objectPartition, WatermarkRow row) {
+        rows.put(WATERMARK, StoreKeys.watermark(objectPartition), row);
     }
 
     private static List<NodeId> without(List<NodeId> nodes, List<NodeId> others) {
-        Set<NodeId> left = new LinkedHashSet<>(nodes);
-        left.removeAll(new HashSet<>(others));
-        return List.copyOf(left);
+        Set<NodeId> remaining = new LinkedHashSet<>(nodes);
+        remaining.removeAll(new HashSet<>(others));
+        return List.copyOf(remaining);
     }
 
     private static Bytes key(ChunkId chunk) {

@@ -3,14 +3,14 @@ package io.cyxcloud.placement.streams;
 import io.cyxcloud.events.chunk.ChunkLocation;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.query.ChunkCount;
-import io.cyxcloud.events.query.MetadataAnswer.HeldShardsAnswer;
+import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.state.ChunkRow;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.StreamId;
-import io.cyxcloud.placement.core.chunk.ChunkCensus;
-import io.cyxcloud.placement.core.chunk.NodesAway;
+import io.cyxcloud.placement.core.chunk.ChunkHealthEvaluator;
+import io.cyxcloud.placement.core.chunk.UnavailableNodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -23,30 +23,30 @@ public final class ChunkView {
     static final AvroCodec<ChunkRow> CHUNK = AvroCodec.strict(ChunkRow.class);
 
     private final OpenPartition<Void> open;
-    private final OpenPartition<Void> heard;
+    private final OpenPartition<Void> shardEvents;
     private final Rows rows;
-    private final DigestTaker digests;
-    private final RowCounts<List<ChunkCount>> counts;
-    private final Supplier<NodesAway> away;
+    private final PartitionDigester digests;
+    private final CachedRowCounter<List<ChunkCount>> counts;
+    private final Supplier<UnavailableNodes> unavailable;
 
     /**
  * Creates a view.
  * @param open tracks the applied offset of placements
- * @param heard tracks the applied offset of shard events
+ * @param shardEvents tracks the applied offset of shard events
  */
     ChunkView(
             OpenPartition<Void> open,
-            OpenPartition<Void> heard,
+            OpenPartition<Void> shardEvents,
             Rows rows,
-            Supplier<NodesAway> away) {
+            Supplier<UnavailableNodes> unavailable) {
         this.open = open;
-        this.heard = heard;
+        this.shardEvents = shardEvents;
         this.rows = rows;
         this.digests =
-                new DigestTaker(
-                        MetadataTable.CHUNKS, open, rows, ChunkProcessor.SOURCES, new KeptChunks());
-        this.counts = new RowCounts<>(open, rows, 'c', () -> new CountedChunks(away));
-        this.away = away;
+                new PartitionDigester(
+                        MetadataTable.CHUNKS, open, rows, ChunkProcessor.SOURCES, new ChunkDigestFilter());
+        this.counts = new CachedRowCounter<>(open, rows, 'c', () -> new ChunkRowCounter(unavailable));
+        this.unavailable = unavailable;
     }
 
     public OpenPartition<Void> open() {
@@ -56,18 +56,18 @@ public final class ChunkView {
     /**
  * Returns the tracker for the applied offset of shard events. Use it only for waiting, not for reading.
  */
-    public OpenPartition<Void> heard() {
-        return heard;
+    public OpenPartition<Void> shardEvents() {
+        return shardEvents;
     }
 
-    public DigestTaker digests() {
+    public PartitionDigester digests() {
         return digests;
     }
 
     /**
  * Returns the counter of this partition's chunks.
  */
-    public RowCounts<List<ChunkCount>> counts() {
+    public CachedRowCounter<List<ChunkCount>> counts() {
         return counts;
     }
 
@@ -76,16 +76,16 @@ public final class ChunkView {
  * @param from the first chunk to examine, or null to start at the beginning
  * @param chunksMax the maximum number of chunks to examine
  */
-    public HeldShardsAnswer held(NodeId node, @Nullable ChunkId from, int chunksMax) {
-        return open.read(() -> new HeldScan(rows, node, chunksMax).from(from));
+    public HeldShardsResponse heldShards(NodeId node, @Nullable ChunkId from, int chunksMax) {
+        return open.read(() -> new NodeShardScan(rows, node, chunksMax).from(from));
     }
 
     /**
  * Returns the placed and unreleased chunks of a stream, in index order.
  */
     public List<ChunkLocation> chunks(StreamId stream, int first, int count) {
-        return open.readTogether(() -> {
-            NodesAway awayNow = away.get();
+        return open.readAtomically(() -> {
+            UnavailableNodes unavailableNow = unavailable.get();
             List<ChunkLocation> found = new ArrayList<>();
             rows.scan(
                     StoreKeys.chunk(stream, first),
@@ -95,7 +95,7 @@ public final class ChunkView {
                                     (int) Math.min(Integer.MAX_VALUE, (long) first + count - 1))),
                     (key, row) -> {
                         int index = StoreKeys.chunkIndex(key);
-                        ChunkCensus.locate(new ChunkId(stream, index), CHUNK.decode(row), awayNow)
+                        ChunkHealthEvaluator.locate(new ChunkId(stream, index), CHUNK.decode(row), unavailableNow)
                                 .ifPresent(found::add);
                         return true;
                     });

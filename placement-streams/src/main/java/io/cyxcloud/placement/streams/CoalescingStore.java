@@ -34,16 +34,16 @@ final class CoalescingStore extends WrappedStateStore<KeyValueStore<Bytes, byte[
     private static final int ENTRY_BYTES = 100;
 
     private Set<Bytes> written = new HashSet<>();
-    private volatile NavigableMap<Bytes, byte[]> held = new ConcurrentSkipListMap<>();
+    private volatile NavigableMap<Bytes, byte[]> buffered = new ConcurrentSkipListMap<>();
     private long bytes;
 
-    CoalescingStore(KeyValueStore<Bytes, byte[]> below) {
-        super(below);
+    CoalescingStore(KeyValueStore<Bytes, byte[]> delegate) {
+        super(delegate);
     }
 
     @Override
     public byte @Nullable [] get(Bytes key) {
-        byte[] value = held.get(key);
+        byte[] value = buffered.get(key);
         return value != null ? value : wrapped().get(key);
     }
 
@@ -51,13 +51,13 @@ final class CoalescingStore extends WrappedStateStore<KeyValueStore<Bytes, byte[
     public void put(Bytes key, byte @Nullable [] value) {
         if (value == null) {
             wrapped().put(key, null);
-            held.remove(key);
+            buffered.remove(key);
             written.remove(key);
         } else if (written.add(key)) {
             wrapped().put(key, value);
             bytes += ENTRY_BYTES + key.get().length;
         } else {
-            byte[] before = held.put(key, value);
+            byte[] before = buffered.put(key, value);
             bytes += value.length - (before == null ? 0 : before.length);
         }
         if (bytes > BYTES_MAX) {
@@ -77,7 +77,7 @@ final class CoalescingStore extends WrappedStateStore<KeyValueStore<Bytes, byte[
  */
     @Override
     public KeyValueIterator<Bytes, byte[]> range(Bytes from, Bytes to) {
-        return new Scan(heldIn(from, to), wrapped().range(from, to));
+        return new OverlayIterator(bufferedIn(from, to), wrapped().range(from, to));
     }
 
     /**
@@ -85,12 +85,12 @@ final class CoalescingStore extends WrappedStateStore<KeyValueStore<Bytes, byte[
  */
     @Override
     public KeyValueIterator<Bytes, byte[]> reverseRange(Bytes from, Bytes to) {
-        return new Scan(heldIn(from, to), wrapped().reverseRange(from, to));
+        return new OverlayIterator(bufferedIn(from, to), wrapped().reverseRange(from, to));
     }
 
     @Override
     public KeyValueIterator<Bytes, byte[]> all() {
-        return new Scan(new HashMap<>(held), wrapped().all());
+        return new OverlayIterator(new HashMap<>(buffered), wrapped().all());
     }
 
     @Override
@@ -103,14 +103,14 @@ final class CoalescingStore extends WrappedStateStore<KeyValueStore<Bytes, byte[
  */
     @Override
     public void flushCache() {
-        held.forEach(wrapped()::put);
+        buffered.forEach(wrapped()::put);
         clearCache();
     }
 
     @Override
     public void clearCache() {
         // Allocate new collections, because one in the old generation keeps everything it referenced alive.
-        held = new ConcurrentSkipListMap<>();
+        buffered = new ConcurrentSkipListMap<>();
         written = new HashSet<>();
         bytes = 0;
     }
@@ -124,11 +124,11 @@ final class CoalescingStore extends WrappedStateStore<KeyValueStore<Bytes, byte[
         super.close();
     }
 
-    private Map<Bytes, byte[]> heldIn(Bytes from, Bytes to) {
-        return new HashMap<>(held.subMap(from, true, to, true));
+    private Map<Bytes, byte[]> bufferedIn(Bytes from, Bytes to) {
+        return new HashMap<>(buffered.subMap(from, true, to, true));
     }
 
-    private record Scan(Map<Bytes, byte[]> newer, KeyValueIterator<Bytes, byte[]> rows)
+    private record OverlayIterator(Map<Bytes, byte[]> newer, KeyValueIterator<Bytes, byte[]> rows)
             implements KeyValueIterator<Bytes, byte[]> {
         @Override
         public boolean hasNext() {
@@ -156,11 +156,11 @@ final class CoalescingStore extends WrappedStateStore<KeyValueStore<Bytes, byte[
     /**
  * Wraps each store that another builder creates.
  */
-    record Builder(StoreBuilder<KeyValueStore<Bytes, byte[]>> below)
+    record Builder(StoreBuilder<KeyValueStore<Bytes, byte[]>> delegate)
             implements StoreBuilder<CoalescingStore> {
         @Override
         public CoalescingStore build() {
-            return new CoalescingStore(below.build());
+            return new CoalescingStore(delegate.build());
         }
 
         @Override
@@ -175,27 +175,27 @@ final class CoalescingStore extends WrappedStateStore<KeyValueStore<Bytes, byte[
 
         @Override
         public Builder withLoggingEnabled(Map<String, String> config) {
-            return new Builder(below.withLoggingEnabled(config));
+            return new Builder(delegate.withLoggingEnabled(config));
         }
 
         @Override
         public Builder withLoggingDisabled() {
-            return new Builder(below.withLoggingDisabled());
+            return new Builder(delegate.withLoggingDisabled());
         }
 
         @Override
         public Map<String, String> logConfig() {
-            return below.logConfig();
+            return delegate.logConfig();
         }
 
         @Override
         public boolean loggingEnabled() {
-            return below.loggingEnabled();
+            return delegate.loggingEnabled();
         }
 
         @Override
         public String name() {
-            return below.name();
+            return delegate.name();
         }
     }
 }

@@ -12,7 +12,7 @@ import org.apache.kafka.streams.state.KeyValueStore;
 /**
  * Forwards a fold's events to their sink, and stores the offset of the last command that produced any. When the task next opens, the log monitor checks that the event topic still has these events. Confined to the task's thread.
  */
-final class EmissionRecorder extends ContextualProcessor<OutKey, byte[], OutKey, byte[]> {
+final class EmissionRecorder extends ContextualProcessor<SinkKey, byte[], SinkKey, byte[]> {
     private final Topic<?> events;
     private final String storeName;
     private final LogEvidence evidence;
@@ -26,7 +26,7 @@ final class EmissionRecorder extends ContextualProcessor<OutKey, byte[], OutKey,
     }
 
     @Override
-    public void init(ProcessorContext<OutKey, byte[]> context) {
+    public void init(ProcessorContext<SinkKey, byte[]> context) {
         super.init(context);
         store = context.getStateStore(storeName);
         byte[] row = store.get(StoreKeys.lastEmitted());
@@ -36,7 +36,7 @@ final class EmissionRecorder extends ContextualProcessor<OutKey, byte[], OutKey,
     }
 
     @Override
-    public void process(Record<OutKey, byte[]> event) {
+    public void process(Record<SinkKey, byte[]> event) {
         long offset = context().recordMetadata().orElseThrow().offset();
         store.put(StoreKeys.lastEmitted(), ByteBuffer.allocate(Long.BYTES).putLong(offset).array());
         context().forward(event);

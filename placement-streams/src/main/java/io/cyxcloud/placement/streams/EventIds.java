@@ -31,7 +31,7 @@ public final class EventIds {
 
     /** Returns the offset of the record that an event was derived from; -1 if it names none. */
     public static long sourceOffset(Headers headers) {
-        Header id = headers.lastHeader(OutKey.EVENT_ID_HEADER);
+        Header id = headers.lastHeader(SinkKey.EVENT_ID_HEADER);
         if (id == null || id.value() == null) {
             return -1;
         }

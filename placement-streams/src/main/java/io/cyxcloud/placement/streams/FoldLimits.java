@@ -8,16 +8,16 @@ import java.util.function.IntConsumer;
  * The configuration of the topology.
  * @param objectPartitionCount the number of partitions of the object command topic
  * @param chunkPartitionCount the number of partitions of the placement topic
- * @param sendTime appends a {@code NoteTime} command to an idle object partition; must not block for long
- * @param told queried by tasks that start with an empty store
+ * @param sendIdleTick appends a {@code IdleTick} command to an idle object partition; must not block for long
+ * @param emittedOffsets queried by tasks that start with an empty store
  */
 public record FoldLimits(
         MembershipLimits membership,
         GarbageLimits garbage,
         int objectPartitionCount,
         int chunkPartitionCount,
-        IntConsumer sendTime,
-        LastTold told) {
+        IntConsumer sendIdleTick,
+        EmittedOffsets emittedOffsets) {
     /**
  * Creates the configuration for a log without previously emitted events.
  */
@@ -26,13 +26,13 @@ public record FoldLimits(
             GarbageLimits garbage,
             int objectPartitionCount,
             int chunkPartitionCount,
-            IntConsumer sendTime) {
+            IntConsumer sendIdleTick) {
         this(
                 membership,
                 garbage,
                 objectPartitionCount,
                 chunkPartitionCount,
-                sendTime,
-                LastTold.NOTHING);
+                sendIdleTick,
+                EmittedOffsets.NONE);
     }
 }

@@ -13,7 +13,7 @@ import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
-import io.cyxcloud.placement.core.chunk.ChunkCensus;
+import io.cyxcloud.placement.core.chunk.ChunkHealthEvaluator;
 import io.cyxcloud.placement.core.chunk.ChunkFold;
 import io.cyxcloud.placement.core.chunk.GarbageLimits;
 import io.cyxcloud.placement.core.chunk.StreamFold;
@@ -40,30 +40,30 @@ final class GarbageSweep {
     /**
  * Receives the sweep's events and commands.
  */
-    interface Outlet {
+    interface Sink {
         /**
  * Emits a chunk event that occurs only once.
  */
-        void tell(ChunkEvent event);
+        void emit(ChunkEvent event);
 
         /**
  * Stores a chunk's row and emits any change in its health.
  */
-        void become(ChunkId chunk, ChunkRow before, ChunkRow after);
+        void updateChunk(ChunkId chunk, ChunkRow before, ChunkRow after);
 
-        void tell(DeleteShards command);
+        void emit(DeleteShards command);
     }
 
     private final ChunkTables tables;
     private final GarbageLimits limits;
-    private final Outlet outlet;
+    private final Sink sink;
     private final Map<NodeId, List<ShardId>> deletes = new TreeMap<>();
     private int budget;
 
-    GarbageSweep(ChunkTables tables, GarbageLimits limits, Outlet outlet) {
+    GarbageSweep(ChunkTables tables, GarbageLimits limits, Sink sink) {
         this.tables = tables;
         this.limits = limits;
-        this.outlet = outlet;
+        this.sink = sink;
     }
 
     /**
@@ -79,26 +79,26 @@ final class GarbageSweep {
         for (StreamId stream : tables.due(nowMs, STREAMS_PER_STEP_MAX)) {
             StreamRow row = tables.stream(stream);
             if (row != null && budget > 0) {
-                tables.replace(stream, row, look(stream, row, nowMs, leasesAreFinal));
+                tables.replace(stream, row, process(stream, row, nowMs, leasesAreFinal));
             }
         }
         deletes.forEach((node, shards) -> send(node, shards, nowMs));
         deletes.clear();
     }
 
-    private @Nullable StreamRow look(
+    private @Nullable StreamRow process(
             StreamId stream, StreamRow row, long nowMs, boolean leasesAreFinal) {
         return switch (StreamFold.due(row, nowMs, limits)) {
-            case NOTHING -> StreamFold.looked(row, nowMs, limits);
+            case NOTHING -> StreamFold.afterCheck(row, nowMs, limits);
             case CHECK -> {
-                long againMs = check(stream, row, nowMs);
-                yield StreamFold.checkedUpTo(row, nowMs, againMs, limits);
+                long recheckMs = check(stream, row, nowMs);
+                yield StreamFold.checkedUpTo(row, nowMs, recheckMs, limits);
             }
-            case WALK ->
+            case DELETE ->
                     !leasesAreFinal && row.phase() == StreamPhase.KEPT && row.sources().isEmpty()
                             ? row.withDue(nowMs + limits.resendAfterMs())
-                            : walk(stream, row, nowMs);
-            case FORGET -> tables.hasChunks(stream) ? StreamFold.turnedUp(row, 0, nowMs) : null;
+                            : release(stream, row, nowMs);
+            case REMOVE_ROW -> tables.hasChunks(stream) ? StreamFold.lateShardFound(row, 0, nowMs) : null;
         };
     }
 
@@ -106,7 +106,7 @@ final class GarbageSweep {
  * Checks the chunks of a committed stream. Emits QuorumMissing for chunks without a quorum in the log, and marks shards that were never acknowledged as missing. Returns when to check again, because some shards may still be in flight.
  */
     private long check(StreamId stream, StreamRow row, long nowMs) {
-        long againMs = 0;
+        long recheckMs = 0;
         int expected = 0;
         int from = 0;
         while (expected < row.chunkCount()) {
@@ -114,21 +114,21 @@ final class GarbageSweep {
             budget -= chunks.size();
             for (ChunkTables.Chunk chunk : chunks) {
                 for (; expected < chunk.index() && expected < row.chunkCount(); expected++) {
-                    alarm(new ChunkId(stream, expected), 0);
+                    reportMissingQuorum(new ChunkId(stream, expected), 0);
                 }
                 if (expected == chunk.index()) {
                     expected++;
-                    againMs = Math.max(againMs, check(stream, chunk, nowMs));
+                    recheckMs = Math.max(recheckMs, check(stream, chunk, nowMs));
                 }
                 from = chunk.index() + 1;
             }
             if (chunks.size() < CHUNKS_PER_STEP_MAX) {
                 for (; expected < row.chunkCount(); expected++) {
-                    alarm(new ChunkId(stream, expected), 0);
+                    reportMissingQuorum(new ChunkId(stream, expected), 0);
                 }
             }
         }
-        return againMs;
+        return recheckMs;
     }
 
     /**
@@ -139,32 +139,32 @@ final class GarbageSweep {
         ChunkRow before = chunk.row();
         ChunkShape shape = before.shape();
         if (shape == null) {
-            alarm(id, before.storedMax());
+            reportMissingQuorum(id, before.storedMax());
             return 0;
         }
-        ChunkRow after = ChunkFold.checked(before);
+        ChunkRow after = ChunkFold.evaluateOverdue(before);
         if (after.equals(before)) {
             return 0;
         }
         long overdueMs = shape.placedMs() + limits.checkAfterMs();
         if (overdueMs <= nowMs) {
-            if (!ChunkCensus.hasQuorum(before)) {
-                alarm(id, before.storedMax());
+            if (!ChunkHealthEvaluator.hasQuorum(before)) {
+                reportMissingQuorum(id, before.storedMax());
             }
-            outlet.become(id, before, after);
+            sink.updateChunk(id, before, after);
         }
         return overdueMs;
     }
 
-    private void alarm(ChunkId chunk, int storedCount) {
+    private void reportMissingQuorum(ChunkId chunk, int storedCount) {
         LOG.error(
                 "chunk {} is committed, but only {} of its shards are acknowledged in the log",
                 chunk,
                 storedCount);
-        outlet.tell(new QuorumMissing(chunk, storedCount));
+        sink.emit(new QuorumMissing(chunk, storedCount));
     }
 
-    private StreamRow walk(StreamId stream, StreamRow row, long nowMs) {
+    private StreamRow release(StreamId stream, StreamRow row, long nowMs) {
         int countMax = budget;
         List<ChunkTables.Chunk> chunks = tables.chunks(stream, row.nextChunk(), countMax);
         for (ChunkTables.Chunk chunk : chunks) {
@@ -172,7 +172,7 @@ final class GarbageSweep {
             if (!chunk.row().released()) {
                 ChunkRow released = ChunkFold.release(chunk.row());
                 tables.put(id, released);
-                outlet.tell(new ChunkReleased(id));
+                sink.emit(new ChunkReleased(id));
             }
             for (ShardHolder holder : chunk.row().holders()) {
                 deletes.computeIfAbsent(holder.node(), _ -> new ArrayList<>())
@@ -181,14 +181,14 @@ final class GarbageSweep {
         }
         budget -= Math.max(1, chunks.size());
         return chunks.size() == countMax
-                ? StreamFold.walked(row, chunks.getLast().index() + 1, nowMs)
-                : StreamFold.walkEnded(row, tables.hasChunks(stream), nowMs, limits);
+                ? StreamFold.deletionAdvanced(row, chunks.getLast().index() + 1, nowMs)
+                : StreamFold.deletionPassEnded(row, tables.hasChunks(stream), nowMs, limits);
     }
 
     private void send(NodeId node, List<ShardId> shards, long nowMs) {
         for (int from = 0; from < shards.size(); from += DeleteShards.SHARDS_MAX) {
             int end = Math.min(shards.size(), from + DeleteShards.SHARDS_MAX);
-            outlet.tell(new DeleteShards(node, shards.subList(from, end), nowMs));
+            sink.emit(new DeleteShards(node, shards.subList(from, end), nowMs));
         }
     }
 }

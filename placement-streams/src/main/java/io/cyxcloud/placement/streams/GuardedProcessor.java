@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * still serves reads: it has applied every command that was acknowledged. The chunk fold makes no
  * decisions for clients and continues, with deletion on hold.
  */
-final class GuardedProcessor implements Processor<byte[], byte[], OutKey, byte[]> {
+final class GuardedProcessor implements Processor<byte[], byte[], SinkKey, byte[]> {
     private static final int ANCHOR_BYTES = Long.BYTES + Integer.BYTES;
 
     /** One source partition. */
@@ -41,20 +41,20 @@ final class GuardedProcessor implements Processor<byte[], byte[], OutKey, byte[]
         }
     }
 
-    private final Processor<byte[], byte[], OutKey, byte[]> fold;
+    private final Processor<byte[], byte[], SinkKey, byte[]> fold;
     private final MetadataTable table;
     private final String storeName;
     private final ServedPartitions served;
     private final SourceSeek consumer;
     private final List<String> topics;
-    private ProcessorContext<OutKey, byte[]> context;
+    private ProcessorContext<SinkKey, byte[]> context;
     private KeyValueStore<Bytes, byte[]> store;
     private Source[] sources;
     private boolean stopped;
 
     @SuppressWarnings("NullAway.Init") // init() comes before process()
     GuardedProcessor(
-            Processor<byte[], byte[], OutKey, byte[]> fold,
+            Processor<byte[], byte[], SinkKey, byte[]> fold,
             MetadataTable table,
             String storeName,
             ServedPartitions served,
@@ -68,7 +68,7 @@ final class GuardedProcessor implements Processor<byte[], byte[], OutKey, byte[]
     }
 
     @Override
-    public void init(ProcessorContext<OutKey, byte[]> taskContext) {
+    public void init(ProcessorContext<SinkKey, byte[]> taskContext) {
         context = taskContext;
         store = taskContext.getStateStore(storeName);
         stopped = false;

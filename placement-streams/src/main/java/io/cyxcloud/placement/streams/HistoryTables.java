@@ -22,7 +22,7 @@ final class HistoryTables {
     /**
  * The purge limit for an idle tick, which is the only command that an idle partition gets.
  */
-    static final int PURGED_PER_TIME_MAX = 5_000;
+    static final int PURGED_PER_TICK_MAX = 5_000;
 
     private static final long UNKNOWN = -1;
 
@@ -37,22 +37,22 @@ final class HistoryTables {
     /**
  * Archives a row that this command supersedes. A row that was current for zero time is omitted.
  */
-    void keep(BucketId bucket, String key, ObjectRow row, CommandMoment until) {
+    void archive(BucketId bucket, String key, ObjectRow row, CommandTimestamp until) {
         if (row.sinceMs() < until.timeMs()) {
             Bytes at = StoreKeys.history(bucket, key, until.timeMs(), until.offset());
             rows.put(VersionTables.OBJECT, at, row);
-            remember(at, until);
+            schedulePurge(at, until);
         }
     }
 
     /**
  * Archives the inline ciphertext of a version that this command removes.
  */
-    void keepBytes(
-            BucketId bucket, String key, VersionId version, byte[] sealed, CommandMoment until) {
-        Bytes at = StoreKeys.pastBytes(bucket, key, version);
-        rows.putBytes(at, sealed);
-        remember(at, until);
+    void archiveInlineBytes(
+            BucketId bucket, String key, VersionId version, byte[] ciphertext, CommandTimestamp until) {
+        Bytes at = StoreKeys.historyInline(bucket, key, version);
+        rows.putBytes(at, ciphertext);
+        schedulePurge(at, until);
     }
 
     /**
@@ -90,7 +90,7 @@ final class HistoryTables {
     }
 
     byte @Nullable [] bytes(BucketId bucket, String key, VersionId version) {
-        return rows.findBytes(StoreKeys.pastBytes(bucket, key, version));
+        return rows.findBytes(StoreKeys.historyInline(bucket, key, version));
     }
 
     /**
@@ -117,18 +117,18 @@ final class HistoryTables {
                 StoreKeys.erased(bucket, key),
                 ByteBuffer.allocate(Long.BYTES).putLong(atMs).array());
         Bytes from = StoreKeys.historyOfKey(bucket, key);
-        List<Bytes> gone = new ArrayList<>();
+        List<Bytes> erasedKeys = new ArrayList<>();
         rows.scan(
                 from,
                 StoreKeys.after(from),
                 (at, row) -> {
                     if (versions.contains(VersionTables.OBJECT.decode(row).id())) {
-                        gone.add(at);
+                        erasedKeys.add(at);
                     }
                     return true;
                 });
-        gone.forEach(rows::drop);
-        versions.forEach(version -> rows.drop(StoreKeys.pastBytes(bucket, key, version)));
+        erasedKeys.forEach(rows::drop);
+        versions.forEach(version -> rows.drop(StoreKeys.historyInline(bucket, key, version)));
     }
 
     /**
@@ -150,10 +150,10 @@ final class HistoryTables {
         List<Bytes> due = new ArrayList<>();
         long[] nextMs = {Long.MAX_VALUE};
         rows.scan(
-                StoreKeys.forgottenBefore(Math.max(0, oldestMs)),
+                StoreKeys.purgeEntriesBefore(Math.max(0, oldestMs)),
                 StoreKeys.after(StoreKeys.table('x')),
                 (key, _) -> {
-                    long untilMs = StoreKeys.forgottenUntilMs(key);
+                    long untilMs = StoreKeys.purgeEntryUntilMs(key);
                     if (untilMs >= beforeMs || due.size() == rowsMax) {
                         nextMs[0] = untilMs;
                         return false;
@@ -161,13 +161,13 @@ final class HistoryTables {
                     return due.add(key);
                 });
         // The cutoff never decreases, because a temporarily shorter window has deleted streams permanently.
-        if (!due.isEmpty() && beforeMs > wholeFromMs()) {
+        if (!due.isEmpty() && beforeMs > completeFromMs()) {
             rows.putBytes(
                     StoreKeys.purgedBefore(),
                     ByteBuffer.allocate(Long.BYTES).putLong(beforeMs).array());
         }
         for (Bytes key : due) {
-            rows.drop(StoreKeys.forgottenRow(key));
+            rows.drop(StoreKeys.purgeEntryTarget(key));
             rows.drop(key);
         }
         oldestMs = nextMs[0];
@@ -176,7 +176,7 @@ final class HistoryTables {
     /**
  * Returns the log time from which the history is complete in Unix ms, or 0 if nothing was ever purged. It may be later than the configured window implies, because a shorter window may have deleted streams earlier.
  */
-    long wholeFromMs() {
+    long completeFromMs() {
         return Math.max(time(StoreKeys.purgedBefore()), time(StoreKeys.trimmedBefore()));
     }
 
@@ -205,8 +205,8 @@ final class HistoryTables {
         return ms == null ? 0 : ByteBuffer.wrap(ms).getLong();
     }
 
-    private void remember(Bytes row, CommandMoment until) {
-        rows.mark(StoreKeys.forgotten(until.timeMs(), row));
+    private void schedulePurge(Bytes row, CommandTimestamp until) {
+        rows.mark(StoreKeys.purgeEntry(until.timeMs(), row));
         if (oldestMs > until.timeMs()) {
             oldestMs = until.timeMs();
         }

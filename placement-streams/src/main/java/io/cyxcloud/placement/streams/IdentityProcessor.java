@@ -22,33 +22,33 @@ import org.apache.kafka.streams.state.KeyValueStore;
 /**
  * Processes identity commands: loads the state, decides, folds and stores the events, forwards them, and publishes the reply.
  */
-final class IdentityProcessor implements Processor<byte[], byte[], OutKey, byte[]> {
+final class IdentityProcessor implements Processor<byte[], byte[], SinkKey, byte[]> {
     private static final RecordDecoder<IdentityCommand> COMMAND =
             RecordDecoder.strict(Topics.IDENTITY_COMMANDS);
     private static final AvroCodec<IdentityEvent> EVENT = AvroCodec.strict(IdentityEvent.class);
 
     private final ServedPartitions served;
-    private final LastTold lastTold;
-    private ProcessorContext<OutKey, byte[]> context;
+    private final EmittedOffsets emittedOffsets;
+    private ProcessorContext<SinkKey, byte[]> context;
     private Rows rows;
     private IdentityTables tables;
     private IdentityView view;
-    private ToldCommands told;
+    private EmittedCommands emitted;
 
     @SuppressWarnings("NullAway.Init") // init() comes before process()
-    IdentityProcessor(ServedPartitions served, LastTold lastTold) {
+    IdentityProcessor(ServedPartitions served, EmittedOffsets emittedOffsets) {
         this.served = served;
-        this.lastTold = lastTold;
+        this.emittedOffsets = emittedOffsets;
     }
 
     @Override
-    public void init(ProcessorContext<OutKey, byte[]> taskContext) {
+    public void init(ProcessorContext<SinkKey, byte[]> taskContext) {
         KeyValueStore<Bytes, byte[]> store =
                 taskContext.getStateStore(PlacementTopology.IDENTITY_STORE);
         context = taskContext;
         rows = new Rows(store);
         tables = new IdentityTables(rows);
-        told = new ToldCommands(rows, () -> lastTold.source(Topics.IDENTITY_EVENTS, 0));
+        emitted = new EmittedCommands(rows, () -> emittedOffsets.sourceOffset(Topics.IDENTITY_EVENTS, 0));
         view = served.openIdentity(taskContext.taskId().partition(), rows);
     }
 
@@ -58,10 +58,10 @@ final class IdentityProcessor implements Processor<byte[], byte[], OutKey, byte[
         if (at.offset() <= view.open().applied()) {
             return;
         }
-        boolean tells = !told.has(at.offset());
-        Optional<IdentityCommand> command = Input.decode(COMMAND, record, at);
+        boolean shouldEmit = !emitted.isAlreadyEmitted(at.offset());
+        Optional<IdentityCommand> command = InputRecords.decode(COMMAND, record, at);
         IdentityReply reply =
-                command.isPresent() ? apply(command.get(), record, at, tells) : passOver(at);
+                command.isPresent() ? apply(command.get(), record, at, shouldEmit) : skip(at);
         view.open()
                 .publish(at.offset(), command.map(IdentityCommand::commandId).orElse(null), reply);
     }
@@ -75,27 +75,27 @@ final class IdentityProcessor implements Processor<byte[], byte[], OutKey, byte[
             IdentityCommand command,
             Record<byte[], byte[]> record,
             RecordMetadata at,
-            boolean tells) {
+            boolean shouldEmit) {
         Decision<IdentityEvent, IdentityReply> decision =
                 switch (command) {
-                    case IdentityCommand.OfUser about ->
-                            IdentityDecider.decide(tables.load(about), about);
-                    case IdentityCommand.OfEntity about ->
-                            EntityDecider.decide(tables.load(about), about);
+                    case IdentityCommand.ForUser typed ->
+                            IdentityDecider.decide(tables.load(typed), typed);
+                    case IdentityCommand.ForEntity typed ->
+                            EntityDecider.decide(tables.load(typed), typed);
                 };
         view.open()
                 .write(() -> {
                     decision.events().forEach(tables::store);
-                    tables.remember(at.offset(), command.commandId(), decision.reply());
+                    tables.recordDecision(at.offset(), command.commandId(), decision.reply());
                     rows.putPosition(0, at.offset());
                 });
-        if (tells) {
-            OutKey.records(EVENT, decision.events(), record, at).forEach(context::forward);
+        if (shouldEmit) {
+            SinkKey.records(EVENT, decision.events(), record, at).forEach(context::forward);
         }
         return decision.reply();
     }
 
-    private IdentityReply passOver(RecordMetadata at) {
+    private IdentityReply skip(RecordMetadata at) {
         view.open().write(() -> rows.putPosition(0, at.offset()));
         return new IdentityRejected(IdentityRejection.INVALID_INPUT, "the command cannot be decoded");
     }

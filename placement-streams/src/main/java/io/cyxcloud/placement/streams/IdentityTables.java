@@ -28,7 +28,7 @@ import io.cyxcloud.events.identity.IdentityEvent.UserQuotaSet;
 import io.cyxcloud.events.query.IdentityReply;
 import io.cyxcloud.events.state.DecisionRow;
 import io.cyxcloud.events.state.EntityRow;
-import io.cyxcloud.events.state.KeyHolderRow;
+import io.cyxcloud.events.state.AccessKeyOwnerRow;
 import io.cyxcloud.events.state.UserRow;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.core.identity.EntityState;
@@ -50,7 +50,7 @@ final class IdentityTables {
 
     private static final AvroCodec<UserRow> USER = AvroCodec.strict(UserRow.class);
     private static final AvroCodec<EntityRow> ENTITY = AvroCodec.strict(EntityRow.class);
-    private static final AvroCodec<KeyHolderRow> HOLDER = AvroCodec.strict(KeyHolderRow.class);
+    private static final AvroCodec<AccessKeyOwnerRow> HOLDER = AvroCodec.strict(AccessKeyOwnerRow.class);
     private static final AvroCodec<DecisionRow> DECIDED = AvroCodec.strict(DecisionRow.class);
 
     private static final Bytes USERS = StoreKeys.table(StoreKeys.USERS);
@@ -64,65 +64,65 @@ final class IdentityTables {
     /**
  * Loads the state needed to decide a command about a user or an access key.
  */
-    IdentityState load(IdentityCommand.OfUser command) {
-        IdentityReply decided = decided(command.commandId());
+    IdentityState load(IdentityCommand.ForUser command) {
+        IdentityReply previousReply = findReply(command.commandId());
         return switch (command) {
             case CreateUser create ->
-                    new IdentityState(decided, user(create.name()), false, count(USERS), false);
+                    new IdentityState(previousReply, user(create.name()), false, count(USERS), false);
             case DeleteUser delete ->
                     new IdentityState(
-                            decided,
+                            previousReply,
                             user(delete.name()),
                             false,
                             0,
                             entity(Entity.user(delete.name())) != null);
-            case SetUserQuota set -> new IdentityState(decided, user(set.name()), false, 0, false);
+            case SetUserQuota set -> new IdentityState(previousReply, user(set.name()), false, 0, false);
             case CreateAccessKey create ->
                     new IdentityState(
-                            decided,
+                            previousReply,
                             user(create.user()),
                             holder(create.accessKey()) != null,
                             0,
                             false);
             case SetAccessKeyStatus set ->
-                    new IdentityState(decided, userOfKey(set.accessKey()), true, 0, false);
+                    new IdentityState(previousReply, userOfKey(set.accessKey()), true, 0, false);
             case DeleteAccessKey delete ->
-                    new IdentityState(decided, userOfKey(delete.accessKey()), true, 0, false);
+                    new IdentityState(previousReply, userOfKey(delete.accessKey()), true, 0, false);
         };
     }
 
     /**
  * Loads the state needed to decide a command about a policy, group or role.
  */
-    EntityState load(IdentityCommand.OfEntity command) {
-        IdentityReply decided = decided(command.commandId());
-        EntityRow row = present(command.entity());
+    EntityState load(IdentityCommand.ForEntity command) {
+        IdentityReply previousReply = findReply(command.commandId());
+        EntityRow row = findEntityOrUser(command.entity());
         return switch (command) {
             case CreateEntity create ->
                     new EntityState(
-                            decided,
+                            previousReply,
                             row,
                             false,
                             count(StoreKeys.entities(create.entity().kind())),
                             false);
             case DeleteEntity delete ->
-                    new EntityState(decided, row, false, 0, isUsed(delete.entity()));
+                    new EntityState(previousReply, row, false, 0, isUsed(delete.entity()));
             case ReplaceDocument _, SetInlinePolicy _ ->
-                    new EntityState(decided, row, false, 0, false);
-            case SetAttachment set -> with(decided, row, Entity.policy(set.policy()));
-            case SetMembership set -> with(decided, row, Entity.group(set.group()));
+                    new EntityState(previousReply, row, false, 0, false);
+            case SetAttachment set -> stateWithTarget(previousReply, row, Entity.policy(set.policy()));
+            case SetMembership set -> stateWithTarget(previousReply, row, Entity.group(set.group()));
         };
     }
 
-    private EntityState with(
-            @Nullable IdentityReply decided, @Nullable EntityRow row, Entity other) {
-        return new EntityState(decided, row, entity(other) != null, 0, false);
+    private EntityState stateWithTarget(
+            @Nullable IdentityReply previousReply, @Nullable EntityRow row, Entity other) {
+        return new EntityState(previousReply, row, entity(other) != null, 0, false);
     }
 
     /**
  * Returns the entity's row, or a bare row for an existing user without policies or groups.
  */
-    private @Nullable EntityRow present(Entity entity) {
+    private @Nullable EntityRow findEntityOrUser(Entity entity) {
         EntityRow row = entity(entity);
         UserRow user = row == null && entity.kind() == EntityKind.USER ? user(entity.name()) : null;
         return user == null ? row : EntityRow.of(entity, user.ownerId(), "", "", user.createdMs());
@@ -189,14 +189,14 @@ final class IdentityTables {
     /**
  * Returns the reply to a recent command, or null if it is unknown.
  */
-    @Nullable IdentityReply decided(CommandId command) {
+    @Nullable IdentityReply findReply(CommandId command) {
         DecisionRow row = rows.find(DECIDED, StoreKeys.decided(command));
         return row == null ? null : row.reply();
     }
 
     void store(IdentityEvent event) {
         switch (event) {
-            case IdentityEvent.OfUser about -> store(about);
+            case IdentityEvent.ForUser userEvent -> store(userEvent);
             case EntityChanged changed ->
                     rows.put(ENTITY, StoreKeys.entity(changed.row().entity()), changed.row());
             case EntityDeleted deleted -> rows.drop(StoreKeys.entity(deleted.entity()));
@@ -206,7 +206,7 @@ final class IdentityTables {
     /**
  * Folds an event into the rows of its user and its access key.
  */
-    private void store(IdentityEvent.OfUser event) {
+    private void store(IdentityEvent.ForUser event) {
         String name = IdentityFold.user(event);
         Bytes key = StoreKeys.user(name);
         IdentityFold.apply(user(name), event)
@@ -216,7 +216,7 @@ final class IdentityTables {
                     rows.put(
                             HOLDER,
                             StoreKeys.accessKey(created.accessKey()),
-                            new KeyHolderRow(created.user()));
+                            new AccessKeyOwnerRow(created.user()));
             case AccessKeyDeleted deleted -> rows.drop(StoreKeys.accessKey(deleted.accessKey()));
             case UserCreated _, UserDeleted _, UserQuotaSet _, AccessKeyStatusChanged _ -> {}
         }
@@ -225,18 +225,18 @@ final class IdentityTables {
     /**
  * Records a decision and purges expired ones. A retry does not extend the retention of the original decision.
  */
-    void remember(long offset, CommandId command, IdentityReply reply) {
+    void recordDecision(long offset, CommandId command, IdentityReply reply) {
         Bytes key = StoreKeys.decided(command);
         if (rows.find(DECIDED, key) == null) {
             rows.put(DECIDED, key, DecisionRow.of(reply));
             rows.mark(StoreKeys.decidedAt(offset, command));
         }
-        List<Bytes> old = new ArrayList<>();
+        List<Bytes> expired = new ArrayList<>();
         rows.scan(
                 StoreKeys.table(StoreKeys.DECIDED_AT),
                 StoreKeys.decidedBefore(Math.max(0, offset - DECIDED_OFFSETS_MAX)),
-                (at, _) -> old.add(at));
-        for (Bytes at : old) {
+                (at, _) -> expired.add(at));
+        for (Bytes at : expired) {
             rows.drop(StoreKeys.decided(StoreKeys.decidedCommand(at)));
             rows.drop(at);
         }
@@ -250,12 +250,12 @@ final class IdentityTables {
         return rows.find(USER, StoreKeys.user(name));
     }
 
-    private @Nullable KeyHolderRow holder(String accessKey) {
+    private @Nullable AccessKeyOwnerRow holder(String accessKey) {
         return rows.find(HOLDER, StoreKeys.accessKey(accessKey));
     }
 
     private @Nullable UserRow userOfKey(String accessKey) {
-        KeyHolderRow holder = holder(accessKey);
+        AccessKeyOwnerRow holder = holder(accessKey);
         return holder == null ? null : user(holder.user());
     }
 }

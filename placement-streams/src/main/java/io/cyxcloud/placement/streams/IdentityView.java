@@ -16,25 +16,25 @@ import org.jspecify.annotations.Nullable;
 public final class IdentityView {
     private final OpenPartition<IdentityReply> open;
     private final IdentityTables tables;
-    private final DigestTaker digests;
+    private final PartitionDigester digests;
 
     IdentityView(OpenPartition<IdentityReply> open, Rows rows) {
         this.open = open;
         this.tables = new IdentityTables(rows);
         this.digests =
-                new DigestTaker(
+                new PartitionDigester(
                         MetadataTable.IDENTITY,
                         open,
                         rows,
                         List.of(Topics.IDENTITY_COMMANDS.name()),
-                        DigestedRows.ALL);
+                        DigestFilter.ALL);
     }
 
     public OpenPartition<IdentityReply> open() {
         return open;
     }
 
-    public DigestTaker digests() {
+    public PartitionDigester digests() {
         return digests;
     }
 
@@ -56,7 +56,7 @@ public final class IdentityView {
     /**
  * Returns the reply to a recent command, or null if it is unknown.
  */
-    public @Nullable IdentityReply decided(CommandId command) {
-        return open.read(() -> tables.decided(command));
+    public @Nullable IdentityReply findReply(CommandId command) {
+        return open.read(() -> tables.findReply(command));
     }
 }

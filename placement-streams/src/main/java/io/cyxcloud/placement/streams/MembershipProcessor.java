@@ -6,20 +6,20 @@ import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.node.MembershipCommand;
-import io.cyxcloud.events.node.MembershipCommand.NoteHoldings;
-import io.cyxcloud.events.node.MembershipCommand.NoteUnreached;
-import io.cyxcloud.events.node.MembershipCommand.OfOperator;
+import io.cyxcloud.events.node.MembershipCommand.ReportDrainProgress;
+import io.cyxcloud.events.node.MembershipCommand.ReportUnreachable;
+import io.cyxcloud.events.node.MembershipCommand.AdminCommand;
 import io.cyxcloud.events.node.NodeEvent;
-import io.cyxcloud.events.node.NodeEvent.OrderAnswered;
-import io.cyxcloud.events.state.OrderAnswer;
-import io.cyxcloud.events.state.OrdersRow;
+import io.cyxcloud.events.node.NodeEvent.AdminCommandDecided;
+import io.cyxcloud.events.state.AdminCommandOutcome;
+import io.cyxcloud.events.state.AdminOutcomesRow;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.placement.core.Decision;
-import io.cyxcloud.placement.core.membership.Membership;
+import io.cyxcloud.placement.core.membership.MembershipDecider;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -38,14 +38,14 @@ import org.slf4j.LoggerFactory;
 /**
  * Turns heartbeats, admin commands and timeouts into node events and cluster maps, and broadcasts the down and draining nodes to every chunk partition. The task uses its own wall clock; the resulting decisions enter the log as facts. The store holds the cluster map and the responses to recent admin commands.
  */
-final class MembershipProcessor implements Processor<byte[], byte[], OutKey, byte[]> {
+final class MembershipProcessor implements Processor<byte[], byte[], SinkKey, byte[]> {
     static final Duration TICK = Duration.ofMillis(250);
     private static final Logger LOG = LoggerFactory.getLogger(MembershipProcessor.class);
     private static final RecordDecoder<Heartbeat> HEARTBEAT =
             RecordDecoder.lenient(Topics.HEARTBEATS);
     private static final RecordDecoder<MembershipCommand> COMMAND =
             RecordDecoder.strict(Topics.MEMBERSHIP_COMMANDS);
-    private static final AvroCodec<OrdersRow> ORDERS = AvroCodec.strict(OrdersRow.class);
+    private static final AvroCodec<AdminOutcomesRow> ORDERS = AvroCodec.strict(AdminOutcomesRow.class);
     private static final AvroCodec<NodeEvent> EVENT = AvroCodec.strict(NodeEvent.class);
     private static final AvroCodec<ClusterMap> MAP = AvroCodec.strict(ClusterMap.class);
     private static final AvroCodec<StreamEvent> STREAM = AvroCodec.strict(StreamEvent.class);
@@ -53,16 +53,16 @@ final class MembershipProcessor implements Processor<byte[], byte[], OutKey, byt
     /**
  * An unchanged NodesDown is republished at this interval, so that a chunk partition that missed it eventually recovers.
  */
-    private static final long DOWN_RETOLD_MS = 600_000;
+    private static final long NODES_DOWN_REPUBLISH_MS = 600_000;
 
     private static final byte[] MAP_KEY = RecordKeys.ofText("map");
 
     private final FoldLimits limits;
-    private ProcessorContext<OutKey, byte[]> context;
+    private ProcessorContext<SinkKey, byte[]> context;
     private Rows rows;
-    private Membership membership;
-    private int heldBefore;
-    private @Nullable NodesDown toldDown;
+    private MembershipDecider membership;
+    private int previousDeferredFailures;
+    private @Nullable NodesDown lastNodesDown;
 
     @SuppressWarnings("NullAway.Init") // init() comes before process()
     MembershipProcessor(FoldLimits limits) {
@@ -70,17 +70,17 @@ final class MembershipProcessor implements Processor<byte[], byte[], OutKey, byt
     }
 
     @Override
-    public void init(ProcessorContext<OutKey, byte[]> taskContext) {
+    public void init(ProcessorContext<SinkKey, byte[]> taskContext) {
         KeyValueStore<Bytes, byte[]> store =
                 taskContext.getStateStore(PlacementTopology.NODE_STORE);
-        toldDown = null; // The same instance is reinitialized after its last transaction was aborted.
-        heldBefore = 0;
+        lastNodesDown = null; // The same instance is reinitialized after its last transaction was aborted.
+        previousDeferredFailures = 0;
         context = taskContext;
         rows = new Rows(store);
         ClusterMap map = rows.find(MAP, StoreKeys.clusterMap());
         membership =
-                new Membership(
-                        map == null ? limits.told().clusterMap() : map,
+                new MembershipDecider(
+                        map == null ? limits.emittedOffsets().clusterMap() : map,
                         limits.membership(),
                         limits.chunkPartitionCount());
         var _ = taskContext.schedule(TICK, PunctuationType.WALL_CLOCK_TIME, this::tick);
@@ -91,65 +91,65 @@ final class MembershipProcessor implements Processor<byte[], byte[], OutKey, byt
         RecordMetadata at = context.recordMetadata().orElseThrow();
         long nowMs = context.currentSystemTimeMs();
         if (at.topic().equals(Topics.HEARTBEATS.name())) {
-            Input.decode(HEARTBEAT, record, at)
-                    .ifPresent(beat -> publish(membership.heard(beat, nowMs), nowMs));
+            InputRecords.decode(HEARTBEAT, record, at)
+                    .ifPresent(heartbeat -> publish(membership.onHeartbeat(heartbeat, nowMs), nowMs));
         } else {
-            Input.decode(COMMAND, record, at).ifPresent(command -> take(command, nowMs));
+            InputRecords.decode(COMMAND, record, at).ifPresent(command -> handle(command, nowMs));
         }
     }
 
-    private void take(MembershipCommand command, long nowMs) {
+    private void handle(MembershipCommand command, long nowMs) {
         switch (command) {
-            case NoteHoldings said -> membership.noted(said, nowMs);
-            case NoteUnreached said -> membership.noted(said, nowMs);
-            case OfOperator order -> answer(order, nowMs);
+            case ReportDrainProgress report -> membership.onReport(report, nowMs);
+            case ReportUnreachable report -> membership.onReport(report, nowMs);
+            case AdminCommand adminCommand -> handleAdminCommand(adminCommand, nowMs);
         }
     }
 
     /**
  * Decides an admin command and emits its response. A retry gets the original response and changes nothing.
  */
-    private void answer(OfOperator order, long nowMs) {
-        OrdersRow row = rows.find(ORDERS, StoreKeys.orders());
-        OrdersRow before = row == null ? OrdersRow.NONE : row;
-        Optional<OrderAnswer> known =
-                before.answers().stream()
-                        .filter(answer -> answer.commandId().equals(order.commandId()))
+    private void handleAdminCommand(AdminCommand adminCommand, long nowMs) {
+        AdminOutcomesRow row = rows.find(ORDERS, StoreKeys.adminResponses());
+        AdminOutcomesRow before = row == null ? AdminOutcomesRow.NONE : row;
+        Optional<AdminCommandOutcome> known =
+                before.outcomes().stream()
+                        .filter(response -> response.commandId().equals(adminCommand.commandId()))
                         .findFirst();
-        String refusal;
+        String rejection;
         if (known.isPresent()) {
-            refusal = known.get().refusal();
+            rejection = known.get().rejection();
         } else {
-            Decision<NodeEvent, String> decision = membership.order(order, nowMs);
+            Decision<NodeEvent, String> decision = membership.onAdminCommand(adminCommand, nowMs);
             publish(decision.events(), nowMs);
-            refusal = decision.reply();
+            rejection = decision.reply();
             rows.put(
                     ORDERS,
-                    StoreKeys.orders(),
-                    before.with(new OrderAnswer(order.commandId(), refusal)));
+                    StoreKeys.adminResponses(),
+                    before.with(new AdminCommandOutcome(adminCommand.commandId(), rejection)));
         }
-        LOG.info("{}: {}", order, refusal.isEmpty() ? "accepted" : refusal);
+        LOG.info("{}: {}", adminCommand, rejection.isEmpty() ? "accepted" : rejection);
         context.forward(
                 new Record<>(
-                        new OutKey(0, RecordKeys.ofText(order.node().value())),
+                        new SinkKey(0, RecordKeys.ofText(adminCommand.node().value())),
                         EVENT.encode(
-                                new OrderAnswered(order.node(), order.commandId(), refusal, nowMs)),
+                                new AdminCommandDecided(adminCommand.node(), adminCommand.commandId(), rejection, nowMs)),
                         nowMs,
-                        OutKey.eventId("order/" + order.commandId().value())),
+                        SinkKey.eventId("order/" + adminCommand.commandId().value())),
                 PlacementTopology.NODE_EVENT_SINK);
     }
 
     private void tick(long nowMs) {
         publish(membership.tick(nowMs), nowMs);
-        tellDown(nowMs);
-        int held = membership.heldCount();
-        if (held > 0 && held != heldBefore) {
+        broadcastNodesDown(nowMs);
+        int deferredFailures = membership.deferredFailureCount();
+        if (deferredFailures > 0 && deferredFailures != previousDeferredFailures) {
             LOG.warn(
                     "{} of {} nodes stopped sending heartbeats at the same time; not marking them failed, because a network problem is more likely",
-                    held,
+                    deferredFailures,
                     membership.map().nodes().size());
         }
-        heldBefore = held;
+        previousDeferredFailures = deferredFailures;
     }
 
     /**
@@ -175,44 +175,44 @@ final class MembershipProcessor implements Processor<byte[], byte[], OutKey, byt
         forward(PlacementTopology.CLUSTER_MAP_SINK, MAP_KEY, MAP.encode(map), map.epoch(), nowMs);
     }
 
-    private void tellDown(long nowMs) {
+    private void broadcastNodesDown(long nowMs) {
         ClusterMap map = membership.map();
-        NodesDown now =
+        NodesDown current =
                 new NodesDown(
                         map.epoch(),
-                        ids(map, node -> !node.health().keepsShards()),
+                        ids(map, node -> !node.health().shardsAvailable()),
                         nowMs,
-                        ids(map, NodeInfo::isLeaving));
-        NodesDown told = toldDown;
-        boolean isKnown =
-                told != null
-                        && now.nodes().equals(told.nodes())
-                        && now.leaving().equals(told.leaving())
-                        && nowMs - told.atMs() < DOWN_RETOLD_MS;
-        if (map.epoch() == 0 || isKnown) {
+                        ids(map, NodeInfo::isDraining));
+        NodesDown previous = lastNodesDown;
+        boolean unchanged =
+                previous != null
+                        && current.nodes().equals(previous.nodes())
+                        && current.draining().equals(previous.draining())
+                        && nowMs - previous.atMs() < NODES_DOWN_REPUBLISH_MS;
+        if (map.epoch() == 0 || unchanged) {
             return;
         }
-        toldDown = now;
+        lastNodesDown = current;
         context.forward(
                 new Record<>(
-                        new OutKey(OutKey.ALL, RecordKeys.ofText("nodes-down")),
-                        STREAM.encode(now),
+                        new SinkKey(SinkKey.ALL, RecordKeys.ofText("nodes-down")),
+                        STREAM.encode(current),
                         nowMs,
-                        OutKey.eventId("nodes-down/" + map.epoch())),
+                        SinkKey.eventId("nodes-down/" + map.epoch())),
                 PlacementTopology.NODES_DOWN_SINK);
     }
 
-    private static List<NodeId> ids(ClusterMap map, Predicate<NodeInfo> which) {
-        return map.nodes().stream().filter(which).map(NodeInfo::id).toList();
+    private static List<NodeId> ids(ClusterMap map, Predicate<NodeInfo> filter) {
+        return map.nodes().stream().filter(filter).map(NodeInfo::id).toList();
     }
 
     private void forward(String sink, byte[] key, byte[] value, long epoch, long nowMs) {
         context.forward(
                 new Record<>(
-                        new OutKey(0, key),
+                        new SinkKey(0, key),
                         value,
                         nowMs,
-                        OutKey.eventId(Topics.CLUSTER_MAP.name(), 0, epoch, 0)),
+                        SinkKey.eventId(Topics.CLUSTER_MAP.name(), 0, epoch, 0)),
                 sink);
     }
 }

@@ -2,13 +2,13 @@ package io.cyxcloud.placement.streams;
 
 import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.chunk.StreamEvent.HistoryTrimmed;
-import io.cyxcloud.events.chunk.StreamEvent.ObjectsFolded;
+import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.notification.ObjectNotification;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
-import io.cyxcloud.events.object.ObjectCommand.NoteTime;
+import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.UploadPart;
@@ -21,7 +21,7 @@ import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.placement.core.Decision;
 import io.cyxcloud.placement.core.object.ObjectDecider;
 import io.cyxcloud.placement.core.object.ObjectFold;
-import io.cyxcloud.placement.core.object.ObjectNews;
+import io.cyxcloud.placement.core.object.NotificationDeriver;
 import io.cyxcloud.placement.core.object.ObjectState;
 import io.cyxcloud.placement.core.object.StreamLease;
 import io.cyxcloud.placement.core.object.StreamReferences;
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Processes the object commands of one partition: loads the state, decides, folds and stores the events, forwards them, and publishes the reply. It runs on log time; see {@link PartitionClock}.
  */
-final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]> {
+final class ObjectProcessor implements Processor<byte[], byte[], SinkKey, byte[]> {
     private static final AvroCodec<ObjectEvent> EVENT = AvroCodec.strict(ObjectEvent.class);
 
     private static final AvroCodec<StreamEvent> STREAM = AvroCodec.strict(StreamEvent.class);
@@ -51,19 +51,19 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
 
     private final ServedPartitions served;
     private final FoldLimits limits;
-    private final boolean derives;
+    private final boolean emitsDerived;
     private final RecordDecoder<ObjectCommand> commands;
-    private ProcessorContext<OutKey, byte[]> context;
+    private ProcessorContext<SinkKey, byte[]> context;
     private Rows rows;
     private ObjectTables tables;
     private ObjectView view;
-    private ToldCommands told;
+    private EmittedCommands emitted;
     private ClockTable clocks;
     private PartitionClock clock;
     private SentReferences references;
-    private LastTold.@Nullable Origin lastNotified;
-    private long announcedMs;
-    private long quietSinceMs;
+    private EmittedOffsets.@Nullable Origin lastNotified;
+    private long lastWatermarkMs;
+    private long idleSinceMs;
 
     ObjectProcessor(ServedPartitions served, FoldLimits limits) {
         this(served, limits, true);
@@ -71,18 +71,18 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
 
     /**
  * Creates a processor.
- * @param derives whether to forward derived records; false in a replay, where they are already in the log
+ * @param emitsDerived whether to forward derived records; false in a replay, where they are already in the log
  */
     @SuppressWarnings("NullAway.Init") // init() comes before process()
-    ObjectProcessor(ServedPartitions served, FoldLimits limits, boolean derives) {
+    ObjectProcessor(ServedPartitions served, FoldLimits limits, boolean emitsDerived) {
         this.served = served;
         this.limits = limits;
-        this.derives = derives;
+        this.emitsDerived = emitsDerived;
         this.commands = RecordDecoder.strict(Topics.OBJECT_COMMANDS, limits::objectPartitionCount);
     }
 
     @Override
-    public void init(ProcessorContext<OutKey, byte[]> taskContext) {
+    public void init(ProcessorContext<SinkKey, byte[]> taskContext) {
         KeyValueStore<Bytes, byte[]> store =
                 taskContext.getStateStore(PlacementTopology.OBJECT_STORE);
         context = taskContext;
@@ -90,19 +90,19 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
         tables = new ObjectTables(rows);
         clock = ClockTable.read(rows);
         int partition = taskContext.taskId().partition();
-        told = new ToldCommands(rows, () -> limits.told().source(Topics.OBJECT_EVENTS, partition));
+        emitted = new EmittedCommands(rows, () -> limits.emittedOffsets().sourceOffset(Topics.OBJECT_EVENTS, partition));
         references = new SentReferences(rows, limits.chunkPartitionCount());
         lastNotified = null;
         view = served.openObjects(partition, rows, limits.garbage().horizonMs());
         clocks = new ClockTable(rows, view.open());
         var _ =
                 taskContext.schedule(
-                        Duration.ofMillis(limits.garbage().announceEveryMs()),
+                        Duration.ofMillis(limits.garbage().watermarkIntervalMs()),
                         PunctuationType.WALL_CLOCK_TIME,
-                        this::sendTimeWhenIdle);
-        announcedMs = 0;
-        if (derives && view.open().applied() >= 0) {
-            limits.sendTime().accept(partition); // The resulting watermark lets the chunk partitions verify their references.
+                        this::sendTickWhenIdle);
+        lastWatermarkMs = 0;
+        if (emitsDerived && view.open().applied() >= 0) {
+            limits.sendIdleTick().accept(partition); // The resulting watermark lets the chunk partitions verify their references.
         }
     }
 
@@ -112,9 +112,9 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
         if (at.offset() <= view.open().applied()) {
             return;
         }
-        quietSinceMs = context.currentSystemTimeMs();
-        boolean tells = derives && !told.has(at.offset());
-        Optional<ObjectCommand> command = Input.decode(commands, record, at);
+        idleSinceMs = context.currentSystemTimeMs();
+        boolean shouldEmit = emitsDerived && !emitted.isAlreadyEmitted(at.offset());
+        Optional<ObjectCommand> command = InputRecords.decode(commands, record, at);
         command.ifPresent(valid -> clock = clock.apply(valid, record.timestamp()));
         // Derived records must not carry a timestamp that log time has not accepted.
         Record<byte[], byte[]> stamped =
@@ -125,12 +125,12 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
                                 SenderTime.correct(command.get(), clock.expiryMs()),
                                 stamped,
                                 at,
-                                tells)
-                        : passOver(at);
+                                shouldEmit)
+                        : skip(at);
         CommandId id = command.map(ObjectCommand::commandId).orElse(null);
-        view.open().publish(at.offset(), id, derives ? reply : null); // A replay has no clients, so it stores no replies.
-        if (tells && command.isPresent()) {
-            announce(at, stamped.timestamp());
+        view.open().publish(at.offset(), id, emitsDerived ? reply : null); // A replay has no clients, so it stores no replies.
+        if (shouldEmit && command.isPresent()) {
+            broadcastWatermark(at, stamped.timestamp());
         }
     }
 
@@ -143,7 +143,7 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
             ObjectCommand command,
             Record<byte[], byte[]> record,
             RecordMetadata at,
-            boolean tells) {
+            boolean shouldEmit) {
         long historyMs = clock.historyMs();
         long leaseMs = clock.leaseMs(command);
         ObjectState before = tables.load(command);
@@ -157,13 +157,13 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
                         command,
                         history.trimmedBeforeMs() - historyMs + leaseMs);
         List<StreamEvent> streams = deriveStreams(before, decision.events(), command, at);
-        if (tells) {
-            tellStreams(streams, record, at);
+        if (shouldEmit) {
+            emitStreamEvents(streams, record, at);
         }
         ObjectState after = ObjectFold.apply(before, decision.events());
         view.open()
                 .write(() -> {
-                    tables.store(command, before, after, new CommandMoment(historyMs, at.offset()));
+                    tables.store(command, before, after, new CommandTimestamp(historyMs, at.offset()));
                     references.add(streams);
                     // Write the time before the rows that depend on it. Readers use the opposite order.
                     rows.putPosition(0, at.offset(), historyMs);
@@ -173,21 +173,21 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
                     }
                     history.purge(
                             historyMs - limits.garbage().horizonMs(),
-                            command instanceof NoteTime || command instanceof TrimHistory
-                                    ? HistoryTables.PURGED_PER_TIME_MAX
+                            command instanceof IdleTick || command instanceof TrimHistory
+                                    ? HistoryTables.PURGED_PER_TICK_MAX
                                     : HistoryTables.PURGED_PER_COMMAND_MAX);
                 });
-        if (tells) {
-            tell(EVENT, decision.events(), record, at, PlacementTopology.OBJECT_EVENT_SINK);
+        if (shouldEmit) {
+            emit(EVENT, decision.events(), record, at, PlacementTopology.OBJECT_EVENT_SINK);
             if (command instanceof ForKey forKey) {
                 notifyOnce(
-                        ObjectNews.derive(
+                        NotificationDeriver.derive(
                                 before, forKey, decision.events(), at.offset(), clock.timeMs()),
                         record,
                         at);
             }
         }
-        if (tells && command instanceof TrimHistory) {
+        if (shouldEmit && command instanceof TrimHistory) {
             broadcastTrim(history.trimmedBeforeMs() - clock.row().shiftMs(), record, at);
         }
         return decision.reply();
@@ -199,23 +199,23 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
     private void broadcastTrim(long beforeMs, Record<byte[], byte[]> record, RecordMetadata at) {
         context.forward(
                 new Record<>(
-                        new OutKey(OutKey.ALL, RecordKeys.ofText("trimmed-" + at.partition())),
+                        new SinkKey(SinkKey.ALL, RecordKeys.ofText("trimmed-" + at.partition())),
                         STREAM.encode(new HistoryTrimmed(at.partition(), at.offset(), beforeMs)),
                         record.timestamp(),
-                        OutKey.eventId(at.topic(), at.partition(), at.offset(), 0)),
+                        SinkKey.eventId(at.topic(), at.partition(), at.offset(), 0)),
                 PlacementTopology.STREAM_EVENT_SINK);
     }
 
-    private <E> void tell(
+    private <E> void emit(
             AvroCodec<E> codec,
             List<E> events,
             Record<byte[], byte[]> record,
             RecordMetadata at,
             String sink) {
-        OutKey.records(codec, events, record, at).forEach(event -> context.forward(event, sink));
+        SinkKey.records(codec, events, record, at).forEach(event -> context.forward(event, sink));
     }
 
-    private ObjectReply passOver(RecordMetadata at) {
+    private ObjectReply skip(RecordMetadata at) {
         view.open().write(() -> rows.putPosition(0, at.offset(), clock.historyMs()));
         return new ObjectRejected(Rejection.INVALID_ARGUMENT, "the command cannot be decoded");
     }
@@ -231,10 +231,10 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
             return;
         }
         if (lastNotified == null) {
-            lastNotified = limits.told().origin(Topics.NOTIFICATIONS, at.partition());
+            lastNotified = limits.emittedOffsets().origin(Topics.NOTIFICATIONS, at.partition());
         }
         if (!lastNotified.covers(at.offset(), record.timestamp())) {
-            tell(NOTIFICATION, notifications, record, at, PlacementTopology.NOTIFICATION_SINK);
+            emit(NOTIFICATION, notifications, record, at, PlacementTopology.NOTIFICATION_SINK);
         }
     }
 
@@ -252,19 +252,19 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
                 before,
                 events,
                 parts,
-                new StreamReferences.At(at.partition(), at.offset(), clock.timeMs()));
+                new StreamReferences.CommandPosition(at.partition(), at.offset(), clock.timeMs()));
     }
 
-    private void tellStreams(
+    private void emitStreamEvents(
             List<StreamEvent> streams, Record<byte[], byte[]> record, RecordMetadata at) {
         for (int i = 0; i < streams.size(); i++) {
-            if (streams.get(i) instanceof StreamEvent.OfStream event) {
+            if (streams.get(i) instanceof StreamEvent.ForStream event) {
                 context.forward(
                         new Record<>(
-                                new OutKey(OutKey.BY_KEY, RecordKeys.ofStream(event.stream())),
+                                new SinkKey(SinkKey.BY_KEY, RecordKeys.ofStream(event.stream())),
                                 STREAM.encode(event),
                                 record.timestamp(),
-                                OutKey.eventId(at.topic(), at.partition(), at.offset(), i)),
+                                SinkKey.eventId(at.topic(), at.partition(), at.offset(), i)),
                         PlacementTopology.STREAM_EVENT_SINK);
             }
         }
@@ -273,23 +273,23 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
     /**
  * Broadcasts this partition's watermark. It is emitted after the events that it covers, so chunk partitions see those first.
  */
-    private void announce(RecordMetadata at, long recordMs) {
+    private void broadcastWatermark(RecordMetadata at, long recordMs) {
         long timeMs = clock.timeMs();
-        if (Math.abs(timeMs - announcedMs) < limits.garbage().announceEveryMs()) {
+        if (Math.abs(timeMs - lastWatermarkMs) < limits.garbage().watermarkIntervalMs()) {
             return;
         }
-        announcedMs = timeMs;
+        lastWatermarkMs = timeMs;
         byte[] key = RecordKeys.ofText("folded-" + at.partition());
         for (int to = 0; to < limits.chunkPartitionCount(); to++) {
             var watermark =
-                    new ObjectsFolded(
+                    new ObjectWatermark(
                             at.partition(),
                             limits.objectPartitionCount(),
                             timeMs,
                             at.offset(),
                             references.checksum(to));
             context.forward(
-                    new Record<>(new OutKey(to, key), STREAM.encode(watermark), recordMs),
+                    new Record<>(new SinkKey(to, key), STREAM.encode(watermark), recordMs),
                     PlacementTopology.STREAM_EVENT_SINK);
         }
     }
@@ -297,11 +297,11 @@ final class ObjectProcessor implements Processor<byte[], byte[], OutKey, byte[]>
     /**
  * Appends an idle tick. Log time advances only with commands and would otherwise stand still.
  */
-    private void sendTimeWhenIdle(long nowMs) {
-        long everyMs = limits.garbage().announceEveryMs();
-        if (nowMs - quietSinceMs >= everyMs) {
-            quietSinceMs = nowMs;
-            limits.sendTime().accept(context.taskId().partition());
+    private void sendTickWhenIdle(long nowMs) {
+        long intervalMs = limits.garbage().watermarkIntervalMs();
+        if (nowMs - idleSinceMs >= intervalMs) {
+            idleSinceMs = nowMs;
+            limits.sendIdleTick().accept(context.taskId().partition());
         }
     }
 }

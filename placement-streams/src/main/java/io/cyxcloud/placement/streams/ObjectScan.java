@@ -1,6 +1,6 @@
 package io.cyxcloud.placement.streams;
 
-import io.cyxcloud.events.object.AccessList;
+import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.query.ListQuery;
 import io.cyxcloud.events.query.ListedObject;
@@ -26,16 +26,16 @@ import org.jspecify.annotations.Nullable;
 final class ObjectScan {
     /**
  * A filter's verdict on a row.
- * @param shown whether the row belongs in the listing
+ * @param included whether the row belongs in the listing
  * @param seek the key at which to continue, or null for the next row
  */
-    private record Seen(boolean shown, @Nullable Bytes seek) {
-        static final Seen SHOWN = new Seen(true, null);
-        static final Seen PASSED = new Seen(false, null);
+    private record RowVerdict(boolean included, @Nullable Bytes seek) {
+        static final RowVerdict INCLUDE = new RowVerdict(true, null);
+        static final RowVerdict SKIP = new RowVerdict(false, null);
     }
 
-    private interface Sight {
-        Seen of(Bytes rowKey, byte[] row);
+    private interface RowFilter {
+        RowVerdict of(Bytes rowKey, byte[] row);
     }
 
     /**
@@ -43,7 +43,7 @@ final class ObjectScan {
  */
     static final int ROWS_AS_OF_MAX = 20_000;
 
-    private static final Sight EVERYTHING = (_, _) -> Seen.SHOWN;
+    private static final RowFilter INCLUDE_ALL = (_, _) -> RowVerdict.INCLUDE;
 
     private final Rows rows;
     private final int rowsAsOfMax;
@@ -63,24 +63,24 @@ final class ObjectScan {
     }
 
     Listing<ListedObject> objects(ListQuery query) {
-        return current(query, EVERYTHING, Integer.MAX_VALUE);
+        return current(query, INCLUDE_ALL, Integer.MAX_VALUE);
     }
 
     /**
  * Returns the result that {@link #objects} had at a log time in Unix ms. It merges rows that have been current since then with history rows that were superseded later. Current rows are read first, so a row that moves to the history concurrently is seen twice rather than missed. The page may be truncated before it is full.
  */
     Listing<ListedObject> objectsAsOf(ListQuery query, long timeMs) {
-        Sight sinceThen =
+        RowFilter currentAtTime =
                 (_, row) ->
                         VersionTables.OBJECT.decode(row).sinceMs() <= timeMs
-                                ? Seen.SHOWN
-                                : Seen.PASSED;
-        return Listing.mergeKnown(
-                List.of(current(query, sinceThen, rowsAsOfMax), past(query, timeMs)),
+                                ? RowVerdict.INCLUDE
+                                : RowVerdict.SKIP;
+        return Listing.mergePartiallyScanned(
+                List.of(current(query, currentAtTime, rowsAsOfMax), past(query, timeMs)),
                 query.keysMax());
     }
 
-    private Listing<ListedObject> current(ListQuery query, Sight sight, int rowsMax) {
+    private Listing<ListedObject> current(ListQuery query, RowFilter filter, int rowsMax) {
         BucketId bucket = query.bucket();
         Bytes from = StoreKeys.object(bucket, query.prefix());
         Bytes end = StoreKeys.after(from);
@@ -88,13 +88,13 @@ final class ObjectScan {
             Bytes start = StoreKeys.object(bucket, query.startAfter());
             from = max(from, isPrefix(query) ? StoreKeys.after(start) : StoreKeys.next(start));
         }
-        return new Walk<ListedObject>(
+        return new RangeScan<ListedObject>(
                         query::commonPrefix,
                         prefix -> StoreKeys.after(StoreKeys.object(bucket, prefix)),
                         StoreKeys::objectKey,
                         ObjectScan::listedObject,
                         query.keysMax(),
-                        sight,
+                        filter,
                         rowsMax)
                 .run(from, end);
     }
@@ -116,22 +116,22 @@ final class ObjectScan {
                                             ? StoreKeys.historyOfPrefix(bucket, start)
                                             : StoreKeys.historyOfKey(bucket, start)));
         }
-        Sight then =
+        RowFilter supersededAfterTime =
                 (rowKey, row) -> {
                     String key = StoreKeys.historyKey(rowKey);
                     if (StoreKeys.historyUntilMs(rowKey) <= timeMs) {
-                        return new Seen(false, StoreKeys.historyAfter(bucket, key, timeMs));
+                        return new RowVerdict(false, StoreKeys.historyAfter(bucket, key, timeMs));
                     }
-                    boolean shown = VersionTables.OBJECT.decode(row).sinceMs() <= timeMs;
-                    return new Seen(shown, StoreKeys.after(StoreKeys.historyOfKey(bucket, key)));
+                    boolean included = VersionTables.OBJECT.decode(row).sinceMs() <= timeMs;
+                    return new RowVerdict(included, StoreKeys.after(StoreKeys.historyOfKey(bucket, key)));
                 };
-        return new Walk<ListedObject>(
+        return new RangeScan<ListedObject>(
                         query::commonPrefix,
                         prefix -> StoreKeys.after(StoreKeys.historyOfPrefix(bucket, prefix)),
                         StoreKeys::historyKey,
                         ObjectScan::listedObject,
                         query.keysMax(),
-                        then,
+                        supersededAfterTime,
                         rowsAsOfMax)
                 .run(from, end);
     }
@@ -145,65 +145,65 @@ final class ObjectScan {
  */
     Listing<ListedVersion> versions(VersionsQuery query) {
         BucketId bucket = query.bucket();
-        ListQuery like =
+        ListQuery listQuery =
                 new ListQuery(bucket, query.prefix(), query.delimiter(), "", query.entriesMax());
-        Bytes currentsFrom = StoreKeys.object(bucket, query.prefix());
-        Bytes oldersFrom = StoreKeys.versionsOfPrefix(bucket, query.prefix());
-        Bytes currentsEnd = StoreKeys.after(currentsFrom);
-        Bytes oldersEnd = StoreKeys.after(oldersFrom);
+        Bytes currentFrom = StoreKeys.object(bucket, query.prefix());
+        Bytes noncurrentFrom = StoreKeys.versionsOfPrefix(bucket, query.prefix());
+        Bytes currentEnd = StoreKeys.after(currentFrom);
+        Bytes noncurrentEnd = StoreKeys.after(noncurrentFrom);
         if (!query.keyMarker().isEmpty()) {
-            VersionScan.Start start = versions.start(query, like);
-            currentsFrom = max(currentsFrom, start.currents());
-            oldersFrom = max(oldersFrom, start.olders());
+            VersionScan.Start start = versions.start(query, listQuery);
+            currentFrom = max(currentFrom, start.currentFrom());
+            noncurrentFrom = max(noncurrentFrom, start.noncurrentFrom());
         }
         return Listing.merge(
                 List.of(
-                        new Walk<ListedVersion>(
-                                        like::commonPrefix,
+                        new RangeScan<ListedVersion>(
+                                        listQuery::commonPrefix,
                                         prefix -> StoreKeys.after(StoreKeys.object(bucket, prefix)),
                                         StoreKeys::objectKey,
                                         VersionScan::current,
                                         query.entriesMax(),
-                                        EVERYTHING)
-                                .run(currentsFrom, currentsEnd),
-                        new Walk<ListedVersion>(
-                                        like::commonPrefix,
+                                        INCLUDE_ALL)
+                                .run(currentFrom, currentEnd),
+                        new RangeScan<ListedVersion>(
+                                        listQuery::commonPrefix,
                                         prefix ->
                                                 StoreKeys.after(
                                                         StoreKeys.versionsOfPrefix(bucket, prefix)),
                                         StoreKeys::versionKey,
-                                        versions.older(bucket),
+                                        versions.noncurrentMapper(bucket),
                                         query.entriesMax(),
-                                        EVERYTHING)
-                                .run(oldersFrom, oldersEnd)),
+                                        INCLUDE_ALL)
+                                .run(noncurrentFrom, noncurrentEnd)),
                 query.entriesMax());
     }
 
     Listing<ListedUpload> uploads(UploadsQuery query) {
         BucketId bucket = query.bucket();
-        ListQuery like =
+        ListQuery listQuery =
                 new ListQuery(bucket, query.prefix(), query.delimiter(), "", query.uploadsMax());
         Bytes from = StoreKeys.uploadsOfPrefix(bucket, query.prefix());
         Bytes end = StoreKeys.after(from);
         if (!query.keyMarker().isEmpty()) {
-            from = max(from, uploadsFrom(query, like));
+            from = max(from, uploadsFrom(query, listQuery));
         }
-        return new Walk<ListedUpload>(
-                        like::commonPrefix,
+        return new RangeScan<ListedUpload>(
+                        listQuery::commonPrefix,
                         prefix -> StoreKeys.after(StoreKeys.uploadsOfPrefix(bucket, prefix)),
                         StoreKeys::uploadKey,
                         ObjectScan::listedUpload,
                         query.uploadsMax(),
-                        EVERYTHING)
+                        INCLUDE_ALL)
                 .run(from, end);
     }
 
-    private static Bytes uploadsFrom(UploadsQuery query, ListQuery like) {
+    private static Bytes uploadsFrom(UploadsQuery query, ListQuery listQuery) {
         String marker = query.keyMarker();
         if (query.uploadIdMarker() != null) {
             return StoreKeys.next(StoreKeys.upload(query.bucket(), marker, query.uploadIdMarker()));
         }
-        return marker.equals(like.commonPrefix(marker))
+        return marker.equals(listQuery.commonPrefix(marker))
                 ? StoreKeys.after(StoreKeys.uploadsOfPrefix(query.bucket(), marker))
                 : StoreKeys.after(StoreKeys.uploadsOfKey(query.bucket(), marker));
     }
@@ -240,7 +240,7 @@ final class ObjectScan {
     /**
  * Returns the owner as listings represent it, where null means the bucket owner.
  */
-    static @Nullable String owner(@Nullable AccessList acl) {
+    static @Nullable String owner(@Nullable Acl acl) {
         return acl == null ? null : acl.owner();
     }
 
@@ -251,46 +251,46 @@ final class ObjectScan {
     /**
  * A scan over a key range that opens a new iterator after each common prefix. It stops after about {@code rowsMax} rows, but only between two object keys, so that every page makes progress.
  */
-    private final class Walk<T> {
+    private final class RangeScan<T> {
         private final Function<String, @Nullable String> commonPrefix;
         private final Function<String, Bytes> afterPrefix;
         private final Function<Bytes, String> keyOf;
         private final BiFunction<String, byte[], Item<T>> itemOf;
         private final int itemsMax;
-        private final Sight sight;
+        private final RowFilter filter;
         private final int rowsMax;
         private final List<Item<T>> items = new ArrayList<>();
         private int rowsSeen;
         private @Nullable Bytes last;
-        private @Nullable String passed; // Set if the last row was rolled up into a common prefix.
-        private boolean more;
-        private @Nullable String upTo;
+        private @Nullable String lastCommonPrefix; // Set if the last row was rolled up into a common prefix.
+        private boolean truncated;
+        private @Nullable String scannedUpTo;
         private @Nullable Bytes seek;
 
-        Walk(
+        RangeScan(
                 Function<String, @Nullable String> commonPrefix,
                 Function<String, Bytes> afterPrefix,
                 Function<Bytes, String> keyOf,
                 BiFunction<String, byte[], Item<T>> itemOf,
                 int itemsMax,
-                Sight sight) {
-            this(commonPrefix, afterPrefix, keyOf, itemOf, itemsMax, sight, Integer.MAX_VALUE);
+                RowFilter filter) {
+            this(commonPrefix, afterPrefix, keyOf, itemOf, itemsMax, filter, Integer.MAX_VALUE);
         }
 
-        Walk(
+        RangeScan(
                 Function<String, @Nullable String> commonPrefix,
                 Function<String, Bytes> afterPrefix,
                 Function<Bytes, String> keyOf,
                 BiFunction<String, byte[], Item<T>> itemOf,
                 int itemsMax,
-                Sight sight,
+                RowFilter filter,
                 int rowsMax) {
             this.commonPrefix = commonPrefix;
             this.afterPrefix = afterPrefix;
             this.keyOf = keyOf;
             this.itemOf = itemOf;
             this.itemsMax = itemsMax;
-            this.sight = sight;
+            this.filter = filter;
             this.rowsMax = rowsMax;
         }
 
@@ -304,26 +304,26 @@ final class ObjectScan {
                 rows.scan(next, end, this::visit);
                 next = seek;
             }
-            return new Listing<>(items, more, upTo);
+            return new Listing<>(items, truncated, scannedUpTo);
         }
 
         private boolean visit(Bytes rowKey, byte[] row) {
-            if (rowsSeen >= rowsMax && last != null && !isOf(last, rowKey)) {
-                more = true;
-                upTo = passed != null ? passed : keyOf.apply(last);
+            if (rowsSeen >= rowsMax && last != null && !hasSameObjectKey(last, rowKey)) {
+                truncated = true;
+                scannedUpTo = lastCommonPrefix != null ? lastCommonPrefix : keyOf.apply(last);
                 seek = null;
                 return false;
             }
             rowsSeen++;
             last = rowKey;
-            passed = null;
-            Seen seen = sight.of(rowKey, row);
-            seek = seen.seek();
-            if (!seen.shown()) {
+            lastCommonPrefix = null;
+            RowVerdict verdict = filter.of(rowKey, row);
+            seek = verdict.seek();
+            if (!verdict.included()) {
                 return seek == null;
             }
             if (items.size() == itemsMax) {
-                more = true;
+                truncated = true;
                 seek = null;
                 return false;
             }
@@ -334,12 +334,12 @@ final class ObjectScan {
                 return seek == null;
             }
             items.add(new Item<>(prefix, null, null));
-            passed = prefix;
+            lastCommonPrefix = prefix;
             seek = afterPrefix.apply(prefix);
             return false;
         }
 
-        private boolean isOf(Bytes rowKey, Bytes other) {
+        private boolean hasSameObjectKey(Bytes rowKey, Bytes other) {
             return keyOf.apply(rowKey).equals(keyOf.apply(other));
         }
     }

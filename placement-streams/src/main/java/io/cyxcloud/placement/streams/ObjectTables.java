@@ -15,24 +15,24 @@ import io.cyxcloud.events.object.ObjectCommand.ExpireUpload;
 import io.cyxcloud.events.object.ObjectCommand.ForBucket;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.ForVersion;
-import io.cyxcloud.events.object.ObjectCommand.NoteTime;
-import io.cyxcloud.events.object.ObjectCommand.SealBucket;
+import io.cyxcloud.events.object.ObjectCommand.IdleTick;
+import io.cyxcloud.events.object.ObjectCommand.FenceBucket;
 import io.cyxcloud.events.object.ObjectCommand.StartUpload;
 import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
-import io.cyxcloud.events.object.ObjectCommand.UnsealBucket;
+import io.cyxcloud.events.object.ObjectCommand.UnfenceBucket;
 import io.cyxcloud.events.object.PartReference;
 import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.query.PartPage;
 import io.cyxcloud.events.query.StoredSize;
 import io.cyxcloud.events.state.ObjectRow;
 import io.cyxcloud.events.state.RulesRow;
-import io.cyxcloud.events.state.SealRow;
+import io.cyxcloud.events.state.FenceRow;
 import io.cyxcloud.events.state.UploadRow;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.placement.core.lifecycle.Expirations;
 import io.cyxcloud.placement.core.object.ObjectState;
-import io.cyxcloud.placement.core.object.PastVersions;
+import io.cyxcloud.placement.core.object.KeyHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 final class ObjectTables {
     static final AvroCodec<UploadRow> UPLOAD = AvroCodec.strict(UploadRow.class);
     static final AvroCodec<UploadPart> PART = AvroCodec.strict(UploadPart.class);
-    private static final AvroCodec<SealRow> SEAL = AvroCodec.strict(SealRow.class);
+    private static final AvroCodec<FenceRow> FENCE = AvroCodec.strict(FenceRow.class);
     private static final AvroCodec<RulesRow> RULES = AvroCodec.strict(RulesRow.class);
     private static final AvroCodec<Lifecycle> LIFECYCLE = AvroCodec.strict(Lifecycle.class);
     private static final AvroCodec<BucketNotifications> NOTIFICATIONS =
@@ -81,20 +81,20 @@ final class ObjectTables {
                             complete.parts().stream().map(PartReference::number).toList());
             case AbortUpload abort -> state(abort, abort.upload(), List.of());
             case ExpireUpload expire -> state(expire, expire.upload(), List.of());
-            case SealBucket seal -> state(seal, empty(seal.bucket()));
-            case UnsealBucket unseal -> state(unseal, false);
+            case FenceBucket seal -> state(seal, isEmpty(seal.bucket()));
+            case UnfenceBucket unseal -> state(unseal, false);
             case ApplyBucketRules apply -> state(apply, false);
-            case NoteTime _, TrimHistory _, ConfirmTime _ -> ObjectState.EMPTY;
+            case IdleTick _, TrimHistory _, ConfirmTime _ -> ObjectState.EMPTY;
         };
     }
 
     /**
  * Writes the differences between the two states.
  */
-    void store(ObjectCommand command, ObjectState before, ObjectState after, CommandMoment at) {
+    void store(ObjectCommand command, ObjectState before, ObjectState after, CommandTimestamp at) {
         if (command instanceof ForBucket forBucket
-                && !Objects.equals(before.seal(), after.seal())) {
-            write(SEAL, StoreKeys.seal(forBucket.bucket()), after.seal());
+                && !Objects.equals(before.fence(), after.fence())) {
+            write(FENCE, StoreKeys.fence(forBucket.bucket()), after.fence());
         }
         if (command instanceof ForBucket forBucket && !before.rules().equals(after.rules())) {
             rows.put(RULES, StoreKeys.rules(forBucket.bucket()), new RulesRow(after.rules()));
@@ -118,7 +118,7 @@ final class ObjectTables {
         if (!(command instanceof ForKey forKey)) {
             return;
         }
-        sizes.add(forKey.bucket(), change(command, before, after));
+        sizes.add(forKey.bucket(), sizeDelta(command, before, after));
         versions.store(forKey, before, after, at);
         Optional<UploadId> upload =
                 Optional.ofNullable(before.upload())
@@ -127,12 +127,12 @@ final class ObjectTables {
         upload.ifPresent(id -> storeUpload(forKey, id, before, after));
     }
 
-    private StoredSize change(ObjectCommand command, ObjectState before, ObjectState after) {
-        boolean ends = before.upload() != null && after.upload() == null;
+    private StoredSize sizeDelta(ObjectCommand command, ObjectState before, ObjectState after) {
+        boolean endsUpload = before.upload() != null && after.upload() == null;
         return StoredSizes.ofVersions(after.versions())
                 .minus(StoredSizes.ofVersions(before.versions()))
-                .plus(StoredSizes.ofParts(ends ? List.of() : after.parts().values()))
-                .minus(StoredSizes.ofParts(ends ? allParts(command) : before.parts().values()));
+                .plus(StoredSizes.ofParts(endsUpload ? List.of() : after.parts().values()))
+                .minus(StoredSizes.ofParts(endsUpload ? allParts(command) : before.parts().values()));
     }
 
     /**
@@ -154,10 +154,10 @@ final class ObjectTables {
                     ForVersion _,
                     StartUpload _,
                     CommitPart _,
-                    SealBucket _,
-                    UnsealBucket _,
+                    FenceBucket _,
+                    UnfenceBucket _,
                     ApplyBucketRules _,
-                    NoteTime _,
+                    IdleTick _,
                     ConfirmTime _,
                     TrimHistory _ ->
                     List.of();
@@ -180,17 +180,17 @@ final class ObjectTables {
     }
 
     BucketRules rules(BucketId bucket) {
-        RulesRow row = rows.findKept(RULES, StoreKeys.rules(bucket));
+        RulesRow row = rows.findCached(RULES, StoreKeys.rules(bucket));
         return row == null ? BucketRules.NONE : row.rules();
     }
 
     Lifecycle lifecycle(BucketId bucket) {
-        Lifecycle lifecycle = rows.findKept(LIFECYCLE, StoreKeys.lifecycle(bucket));
+        Lifecycle lifecycle = rows.findCached(LIFECYCLE, StoreKeys.lifecycle(bucket));
         return lifecycle == null ? Lifecycle.NONE : lifecycle;
     }
 
     private BucketNotifications notifications(BucketId bucket) {
-        BucketNotifications row = rows.findKept(NOTIFICATIONS, StoreKeys.notifications(bucket));
+        BucketNotifications row = rows.findCached(NOTIFICATIONS, StoreKeys.notifications(bucket));
         return row == null ? BucketNotifications.NONE : row;
     }
 
@@ -198,8 +198,8 @@ final class ObjectTables {
         return rows.find(UPLOAD, StoreKeys.upload(bucket, key, upload));
     }
 
-    @Nullable SealRow seal(BucketId bucket) {
-        return rows.findKept(SEAL, StoreKeys.seal(bucket));
+    @Nullable FenceRow fence(BucketId bucket) {
+        return rows.findCached(FENCE, StoreKeys.fence(bucket));
     }
 
     @Nullable PartPage parts(
@@ -242,15 +242,15 @@ final class ObjectTables {
         return new ObjectState(
                 row,
                 rules.isVersioned()
-                        ? versions.olderFor(command, row)
+                        ? versions.noncurrentFor(command, row)
                         : ObjectState.newestFirst(List.of()),
                 uploadRow,
                 parts,
-                seal(bucket),
+                fence(bucket),
                 rules,
                 lifecycle(bucket),
                 notifications(bucket),
-                versions.pastFor(command),
+                versions.historyFor(command),
                 false);
     }
 
@@ -263,15 +263,15 @@ final class ObjectTables {
                 ObjectState.newestFirst(List.of()),
                 null,
                 new TreeMap<>(),
-                seal(command.bucket()),
+                fence(command.bucket()),
                 rules(command.bucket()),
                 lifecycle(command.bucket()),
                 notifications(command.bucket()),
-                PastVersions.UNKNOWN,
+                KeyHistory.UNKNOWN,
                 empty);
     }
 
-    private boolean empty(BucketId bucket) {
+    private boolean isEmpty(BucketId bucket) {
         return rows.isEmpty(StoreKeys.ofBucket('o', bucket))
                 && rows.isEmpty(StoreKeys.ofBucket('v', bucket))
                 && rows.isEmpty(StoreKeys.ofBucket('u', bucket));

@@ -15,7 +15,7 @@ import io.cyxcloud.events.query.StoredSize;
 import io.cyxcloud.events.query.UploadsQuery;
 import io.cyxcloud.events.query.VersionsQuery;
 import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.SealRow;
+import io.cyxcloud.events.state.FenceRow;
 import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.BucketId;
@@ -38,8 +38,8 @@ public final class ObjectView {
     private final long horizonMs;
     private final ObjectTables tables;
     private final ObjectScan scan;
-    private final DigestTaker digests;
-    private final RowCounts<List<ObjectCount>> counts;
+    private final PartitionDigester digests;
+    private final CachedRowCounter<List<ObjectCount>> counts;
 
     ObjectView(OpenPartition<ObjectReply> open, Rows rows, long horizonMs, int rowsAsOfMax) {
         this.open = open;
@@ -48,36 +48,36 @@ public final class ObjectView {
         this.tables = new ObjectTables(rows);
         this.scan = new ObjectScan(rows, rowsAsOfMax);
         this.digests =
-                new DigestTaker(
+                new PartitionDigester(
                         MetadataTable.OBJECTS,
                         open,
                         rows,
                         List.of(Topics.OBJECT_COMMANDS.name()),
-                        DigestedRows.ALL);
-        this.counts = new RowCounts<>(open, rows, 'o', CountedObjects::new);
+                        DigestFilter.ALL);
+        this.counts = new CachedRowCounter<>(open, rows, 'o', ObjectRowCounter::new);
     }
 
     public OpenPartition<ObjectReply> open() {
         return open;
     }
 
-    public DigestTaker digests() {
+    public PartitionDigester digests() {
         return digests;
     }
 
     /**
  * Returns the counter of this partition's objects.
  */
-    public RowCounts<List<ObjectCount>> counts() {
+    public CachedRowCounter<List<ObjectCount>> counts() {
         return counts;
     }
 
     /**
  * Returns the deletion that fenced the bucket in this partition, or null. Call it before reading rows: if the bucket is not fenced, those rows belong to a bucket that existed when the query arrived.
  */
-    public @Nullable DeletionId sealedBy(BucketId bucket) {
-        SealRow seal = open.read(() -> tables.seal(bucket));
-        return seal == null ? null : seal.deletion();
+    public @Nullable DeletionId fencedBy(BucketId bucket) {
+        FenceRow fence = open.read(() -> tables.fence(bucket));
+        return fence == null ? null : fence.deletion();
     }
 
     /**
@@ -85,19 +85,19 @@ public final class ObjectView {
  */
     public @Nullable VersionRow version(
             BucketId bucket, String key, @Nullable VersionName version) {
-        return open.readTogether(() -> tables.versions().find(bucket, key, version));
+        return open.readAtomically(() -> tables.versions().find(bucket, key, version));
     }
 
     /**
  * Returns the current version without inline bytes.
  */
     public @Nullable VersionRow newest(BucketId bucket, String key) {
-        return open.readTogether(() -> tables.versions().newest(bucket, key));
+        return open.readAtomically(() -> tables.versions().newest(bucket, key));
     }
 
     /** Returns the partition's clock after its last command. */
     public PartitionClock clock() {
-        return open.readTogether(() -> ClockTable.read(rows));
+        return open.readAtomically(() -> ClockTable.read(rows));
     }
 
     /**
@@ -114,11 +114,11 @@ public final class ObjectView {
         return open.read(() -> {
             long shiftMs = ClockTable.read(rows).row().shiftMs();
             long logMs = rows.timeMs(0);
-            long wholeFromMs = tables.versions().history().wholeFromMs();
+            long completeFromMs = tables.versions().history().completeFromMs();
             long fromMs = logMs - horizonMs; // Negative if the partition was never written to.
             return new PartitionHistory(
                     logMs - shiftMs,
-                    (wholeFromMs == 0 ? fromMs : Math.max(fromMs, wholeFromMs)) - shiftMs);
+                    (completeFromMs == 0 ? fromMs : Math.max(fromMs, completeFromMs)) - shiftMs);
         });
     }
 
@@ -126,7 +126,7 @@ public final class ObjectView {
  * Returns the object that was current at a log time in Unix ms, including inline bytes.
  */
     public @Nullable ObjectRow objectAsOf(BucketId bucket, String key, long timeMs) {
-        return open.readTogether(() ->
+        return open.readAtomically(() ->
                 tables.versions().findAsOf(bucket, key, ClockTable.read(rows).historyMs(timeMs)));
     }
 
@@ -135,7 +135,7 @@ public final class ObjectView {
  */
     public List<Map<String, String>> latestTags(
             BucketId bucket, String key, ObjectRow past, long timeMs) {
-        return open.readTogether(() ->
+        return open.readAtomically(() ->
                 tables.versions()
                         .latestTags(bucket, key, past, ClockTable.read(rows).historyMs(timeMs)));
     }
@@ -171,8 +171,8 @@ public final class ObjectView {
     /**
  * Starts a scan for items that lifecycle rules may expire.
  */
-    public LifecycleWalk lifecycleWalk() {
-        return new LifecycleWalk(open, rows);
+    public LifecycleScan lifecycleScan() {
+        return new LifecycleScan(open, rows);
     }
 
     /**
@@ -193,7 +193,7 @@ public final class ObjectView {
     }
 
     public Listing<ListedVersion> versions(VersionsQuery query) {
-        return open.readTogether(() -> scan.versions(query));
+        return open.readAtomically(() -> scan.versions(query));
     }
 
     public Listing<ListedUpload> uploads(UploadsQuery query) {

@@ -32,10 +32,10 @@ public final class OpenPartition<R> {
     private final ReentrantReadWriteLock storeLock = new ReentrantReadWriteLock();
     private final StampedLock rowsLock = new StampedLock();
     private final PriorityQueue<Waiter> waiters = new PriorityQueue<>();
-    private final @Nullable Outcomes<R> outcomes;
+    private final @Nullable ReplyCache<R> outcomes;
     private final Map<AlertKind, Alert> alerts = new ConcurrentSkipListMap<>();
     private long applied;
-    private volatile boolean ended; // Written while holding the monitor.
+    private volatile boolean closing; // Written while holding the monitor.
     private boolean closed; // guarded by storeLock
 
     /**
@@ -43,7 +43,7 @@ public final class OpenPartition<R> {
  * @param replies the codec for replies, or null if the partition has none
  */
     OpenPartition(int partition, long applied, @Nullable AvroCodec<R> replies) {
-        this.outcomes = replies == null ? null : new Outcomes<>(replies);
+        this.outcomes = replies == null ? null : new ReplyCache<>(replies);
         this.partition = partition;
         this.applied = applied;
     }
@@ -65,7 +65,7 @@ public final class OpenPartition<R> {
     public CompletableFuture<Void> whenApplied(long offset) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         synchronized (this) {
-            if (ended) {
+            if (closing) {
                 return CompletableFuture.failedFuture(new NotServedException(partition));
             }
             if (applied < offset) {
@@ -119,7 +119,7 @@ public final class OpenPartition<R> {
     /**
  * Cancels a future returned by {@link #whenApplied} and unregisters it.
  */
-    public void forget(CompletableFuture<Void> waiting) {
+    public void cancelWait(CompletableFuture<Void> waiting) {
         waiting.cancel(false);
         synchronized (this) {
             waiters.removeIf(waiter -> waiter.done().isDone());
@@ -145,7 +145,7 @@ public final class OpenPartition<R> {
  * @throws NotServedException if the partition was closed
  */
     public <T extends @Nullable Object> T read(Supplier<T> reader) {
-        if (ended) { // Fail fast instead of queuing behind a close that is waiting for a long read.
+        if (closing) { // Fail fast instead of queuing behind a close that is waiting for a long read.
             throw new NotServedException(partition);
         }
         storeLock.readLock().lock();
@@ -163,7 +163,7 @@ public final class OpenPartition<R> {
  * Reads several rows and sees either all or none of each command's writes. The read is optimistic, and is repeated under a lock if a command was applied concurrently.
  * @throws NotServedException if the partition was closed
  */
-    public <T extends @Nullable Object> T readTogether(Supplier<T> reader) {
+    public <T extends @Nullable Object> T readAtomically(Supplier<T> reader) {
         return read(() -> {
             long stamp = rowsLock.tryOptimisticRead();
             if (stamp != 0) {
@@ -186,7 +186,7 @@ public final class OpenPartition<R> {
  * Reads while no command is being applied. The next command waits, so the read must be brief.
  * @throws NotServedException if the partition was closed
  */
-    <T extends @Nullable Object> T readBetween(Supplier<T> reader) {
+    <T extends @Nullable Object> T readBetweenCommands(Supplier<T> reader) {
         return read(() -> locked(reader));
     }
 
@@ -233,13 +233,13 @@ public final class OpenPartition<R> {
     }
 
     void close() {
-        List<Waiter> left;
+        List<Waiter> pending;
         synchronized (this) {
-            ended = true;
-            left = List.copyOf(waiters);
+            closing = true;
+            pending = List.copyOf(waiters);
             waiters.clear();
         }
-        left.forEach(w -> w.done().completeExceptionally(new NotServedException(partition)));
+        pending.forEach(w -> w.done().completeExceptionally(new NotServedException(partition)));
         storeLock.writeLock().lock();
         try {
             closed = true; // No read is in progress, and none can start.

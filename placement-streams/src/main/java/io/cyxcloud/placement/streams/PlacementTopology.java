@@ -69,7 +69,7 @@ public final class PlacementTopology {
                 "bucket-processor",
                 () ->
                         new GuardedProcessor(
-                                new BucketProcessor(served, limits.told()),
+                                new BucketProcessor(served, limits.emittedOffsets()),
                                 MetadataTable.BUCKETS,
                                 BUCKET_STORE,
                                 served,
@@ -150,7 +150,7 @@ public final class PlacementTopology {
                 "identity-processor",
                 () ->
                         new GuardedProcessor(
-                                new IdentityProcessor(served, limits.told()),
+                                new IdentityProcessor(served, limits.emittedOffsets()),
                                 MetadataTable.IDENTITY,
                                 IDENTITY_STORE,
                                 served,
@@ -182,7 +182,7 @@ public final class PlacementTopology {
     private static void process(
             Topology topology,
             String name,
-            ProcessorSupplier<byte[], byte[], OutKey, byte[]> supplier,
+            ProcessorSupplier<byte[], byte[], SinkKey, byte[]> supplier,
             StoreBuilder<?> store,
             String... sources) {
         topology.addProcessor(name, supplier, sources);
@@ -213,9 +213,9 @@ public final class PlacementTopology {
         topology.addSink(
                 name,
                 topic.name(),
-                OutKey.SERIALIZER,
+                SinkKey.SERIALIZER,
                 RecordMarker.SERIALIZER,
-                OutKey.PARTITIONER,
+                SinkKey.PARTITIONER,
                 parent);
     }
 }

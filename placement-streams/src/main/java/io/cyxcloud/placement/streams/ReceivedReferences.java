@@ -1,7 +1,7 @@
 package io.cyxcloud.placement.streams;
 
 import io.cyxcloud.events.chunk.StreamEvent;
-import io.cyxcloud.events.chunk.StreamEvent.ObjectsFolded;
+import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.core.chunk.ReferenceChecksum;
 import java.nio.ByteBuffer;
@@ -23,7 +23,7 @@ final class ReceivedReferences {
         this.evidence = evidence;
     }
 
-    void add(StreamEvent.OfStream event) {
+    void add(StreamEvent.ForStream event) {
         ReferenceChecksum after = from(event.partition()).add(event);
         cached.put(event.partition(), after);
         rows.putBytes(
@@ -38,7 +38,7 @@ final class ReceivedReferences {
     }
 
     /** Returns whether the watermark may advance time here. A mismatch is reported. */
-    boolean accepts(ObjectsFolded watermark) {
+    boolean accepts(ObjectWatermark watermark) {
         return switch (from(watermark.partition()).compare(watermark)) {
             case MATCHES -> true;
             case OUTDATED -> false;

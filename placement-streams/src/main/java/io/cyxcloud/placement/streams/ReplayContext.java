@@ -39,8 +39,8 @@ final class ReplayContext<F, G> implements ProcessorContext<F, G> {
         this.store = store;
     }
 
-    void at(ConsumerRecord<byte[], byte[]> now) {
-        record = now;
+    void setRecord(ConsumerRecord<byte[], byte[]> current) {
+        record = current;
     }
 
     /**
@@ -63,10 +63,10 @@ final class ReplayContext<F, G> implements ProcessorContext<F, G> {
 
     @Override
     public Optional<RecordMetadata> recordMetadata() {
-        ConsumerRecord<byte[], byte[]> now = record;
-        return now == null
+        ConsumerRecord<byte[], byte[]> current = record;
+        return current == null
                 ? Optional.empty()
-                : Optional.of(new Place(now.topic(), now.partition(), now.offset()));
+                : Optional.of(new ReplayedRecordMetadata(current.topic(), current.partition(), current.offset()));
     }
 
     @Override
@@ -135,5 +135,5 @@ final class ReplayContext<F, G> implements ProcessorContext<F, G> {
         return Map.of();
     }
 
-    private record Place(String topic, int partition, long offset) implements RecordMetadata {}
+    private record ReplayedRecordMetadata(String topic, int partition, long offset) implements RecordMetadata {}
 }

@@ -19,27 +19,27 @@ public final class ReplayedPartition implements AutoCloseable {
     /**
  * Due work counts as finished after this many consecutive punctuations without a write.
  */
-    private static final int QUIET_ROUNDS = 3;
+    private static final int IDLE_ROUNDS = 3;
 
-    private final Processor<byte[], byte[], OutKey, byte[]> processor;
-    private final DiskRows store;
-    private final ReplayContext<OutKey, byte[]> context;
-    private final DigestTaker digests;
+    private final Processor<byte[], byte[], SinkKey, byte[]> processor;
+    private final StandaloneRocksStore store;
+    private final ReplayContext<SinkKey, byte[]> context;
+    private final PartitionDigester digests;
 
     /**
  * Resumes at the position stored in {@code rows}.
  * @param limits the configuration of the live instances
  */
-    public ReplayedPartition(MetadataTable table, int partition, DiskRows rows, FoldLimits limits) {
+    public ReplayedPartition(MetadataTable table, int partition, StandaloneRocksStore rows, FoldLimits limits) {
         ServedPartitions served = new ServedPartitions();
         this.store = rows;
         this.context = new ReplayContext<>(partition, store);
         this.processor =
                 switch (table) {
-                    case BUCKETS -> new BucketProcessor(served, limits.told());
+                    case BUCKETS -> new BucketProcessor(served, limits.emittedOffsets());
                     case OBJECTS -> new ObjectProcessor(served, limits, false);
                     case CHUNKS -> new ChunkProcessor(served, limits);
-                    case IDENTITY -> new IdentityProcessor(served, limits.told());
+                    case IDENTITY -> new IdentityProcessor(served, limits.emittedOffsets());
                 };
         processor.init(context);
         this.digests = served.digests(table, partition);
@@ -61,7 +61,7 @@ public final class ReplayedPartition implements AutoCloseable {
  * Folds a record. The records of each topic must be passed in offset order.
  */
     public void fold(ConsumerRecord<byte[], byte[]> record) {
-        context.at(record);
+        context.setRecord(record);
         long timestampMs = Math.max(0, record.timestamp());
         processor.process(
                 new Record<>(record.key(), record.value(), timestampMs, record.headers()));
@@ -71,7 +71,7 @@ public final class ReplayedPartition implements AutoCloseable {
  * Completes all due background work and returns the digest of the store.
  */
     public PartitionDigest digest() throws InterruptedException {
-        settle();
+        runDueWork();
         try {
             return digests.take(System.nanoTime() + TimeUnit.HOURS.toNanos(DIGEST_MAX_HOURS));
         } catch (TimeoutException e) {
@@ -84,12 +84,12 @@ public final class ReplayedPartition implements AutoCloseable {
         processor.close();
     }
 
-    private void settle() {
-        int quiet = 0;
-        while (quiet < QUIET_ROUNDS) {
-            long before = store.writes();
+    private void runDueWork() {
+        int idleRounds = 0;
+        while (idleRounds < IDLE_ROUNDS) {
+            long before = store.writeCount();
             context.punctuate();
-            quiet = store.writes() == before ? quiet + 1 : 0;
+            idleRounds = store.writeCount() == before ? idleRounds + 1 : 0;
         }
     }
 }

@@ -20,19 +20,19 @@ final class Rows {
     /**
  * Most rows have about 100 bytes, and a few times that when decoded.
  */
-    private static final int KEPT_MAX = 10_000;
+    private static final int CACHED_ROWS_MAX = 10_000;
 
-    private static final long KEPT_BYTES_MAX = 4 << 20;
+    private static final long CACHED_BYTES_MAX = 4 << 20;
 
     /**
  * A decoded row, empty if the row does not exist, and its encoded size.
  */
-    private record Kept(Optional<Object> row, int bytes) {}
+    private record CachedRow(Optional<Object> row, int bytes) {}
 
     private final KeyValueStore<Bytes, byte[]> store;
-    private volatile @Nullable DigestWalk walk;
-    private final Map<Bytes, Kept> kept = new ConcurrentHashMap<>();
-    private final AtomicLong keptBytes = new AtomicLong();
+    private volatile @Nullable DigestScan digestScan;
+    private final Map<Bytes, CachedRow> cache = new ConcurrentHashMap<>();
+    private final AtomicLong cachedBytes = new AtomicLong();
 
     Rows(KeyValueStore<Bytes, byte[]> store) {
         this.store = store;
@@ -47,25 +47,25 @@ final class Rows {
  * Like {@link #find}, but caches the result. Use it for rows that most commands and reads need. A key must always be read with the same codec.
  */
     @SuppressWarnings("unchecked") // The cached value was decoded by the same codec.
-    <T> @Nullable T findKept(AvroCodec<T> codec, Bytes key) {
-        Kept known = kept.get(key);
+    <T> @Nullable T findCached(AvroCodec<T> codec, Bytes key) {
+        CachedRow known = cache.get(key);
         if (known == null) {
-            if (kept.size() >= KEPT_MAX || keptBytes.get() >= KEPT_BYTES_MAX) {
+            if (cache.size() >= CACHED_ROWS_MAX || cachedBytes.get() >= CACHED_BYTES_MAX) {
                 return find(codec, key);
             }
             // The atomic load ensures that a concurrent writer's invalidation comes after it.
-            known = kept.computeIfAbsent(key, _ -> keep(codec, key));
+            known = cache.computeIfAbsent(key, _ -> loadForCache(codec, key));
         }
         return (T) known.row().orElse(null);
     }
 
-    private Kept keep(AvroCodec<?> codec, Bytes key) {
+    private CachedRow loadForCache(AvroCodec<?> codec, Bytes key) {
         byte[] row = store.get(key);
         if (row == null) {
-            return new Kept(Optional.empty(), 0);
+            return new CachedRow(Optional.empty(), 0);
         }
-        keptBytes.addAndGet(row.length);
-        return new Kept(Optional.of(codec.decode(row)), row.length);
+        cachedBytes.addAndGet(row.length);
+        return new CachedRow(Optional.of(codec.decode(row)), row.length);
     }
 
     /**
@@ -120,20 +120,20 @@ final class Rows {
     /**
  * Returns the offset of the last command whose events were emitted before this store was created, or -1 if there is none.
  */
-    long told() {
-        byte[] offset = store.get(StoreKeys.told());
+    long emittedUpTo() {
+        byte[] offset = store.get(StoreKeys.emittedUpTo());
         return offset == null ? -1 : ByteBuffer.wrap(offset).getLong();
     }
 
-    void putTold(long offset) {
-        write(StoreKeys.told(), ByteBuffer.allocate(8).putLong(offset).array());
+    void putEmittedUpTo(long offset) {
+        write(StoreKeys.emittedUpTo(), ByteBuffer.allocate(8).putLong(offset).array());
     }
 
     /**
  * Registers the digest scan that is notified of row changes. Null unregisters it.
  */
-    void follow(@Nullable DigestWalk now) {
-        walk = now;
+    void setDigestScan(@Nullable DigestScan scan) {
+        digestScan = scan;
     }
 
     boolean isEmpty(Bytes prefix) {
@@ -168,7 +168,7 @@ final class Rows {
     /**
  * Like {@link #scan}, but in descending key order.
  */
-    void scanBack(Bytes from, Bytes end, BiPredicate<Bytes, byte[]> visitor) {
+    void scanBackward(Bytes from, Bytes end, BiPredicate<Bytes, byte[]> visitor) {
         if (from.compareTo(end) >= 0) {
             return;
         }
@@ -183,18 +183,18 @@ final class Rows {
     }
 
     private void write(Bytes key, byte @Nullable [] row) {
-        DigestWalk following = walk;
-        if (following != null && following.hasPassed(key)) {
-            following.replaced(key, store.get(key), row);
+        DigestScan active = digestScan;
+        if (active != null && active.hasPassed(key)) {
+            active.onRowChanged(key, store.get(key), row);
         }
         if (row == null) {
             store.delete(key);
         } else {
             store.put(key, row);
         }
-        Kept outdated = kept.remove(key);
+        CachedRow outdated = cache.remove(key);
         if (outdated != null) {
-            keptBytes.addAndGet(-outdated.bytes());
+            cachedBytes.addAndGet(-outdated.bytes());
         }
     }
 }

@@ -28,7 +28,7 @@ final class RowsDigest {
         change(key, row, 1);
     }
 
-    void take(byte[] key, byte[] row) {
+    void remove(byte[] key, byte[] row) {
         change(key, row, -1);
     }
 

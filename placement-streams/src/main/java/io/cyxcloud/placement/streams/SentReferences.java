@@ -29,7 +29,7 @@ final class SentReferences {
     /** Adds the events of one command; call it with the command's other writes. */
     void add(List<StreamEvent> events) {
         for (StreamEvent event : events) {
-            if (event instanceof StreamEvent.OfStream ofStream) {
+            if (event instanceof StreamEvent.ForStream ofStream) {
                 int to = RecordKeys.partition(RecordKeys.ofStream(ofStream.stream()), sums.length);
                 sums[to] += ReferenceChecksum.hash(ofStream);
                 rows.putBytes(

@@ -7,7 +7,7 @@ import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.events.topic.Topics;
-import io.cyxcloud.placement.core.chunk.NodesAway;
+import io.cyxcloud.placement.core.chunk.UnavailableNodes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -68,7 +68,7 @@ public final class ServedPartitions {
     /**
  * Returns a partition's digester, or throws {@link NotServedException} if it is not served here.
  */
-    public DigestTaker digests(MetadataTable table, int partition) {
+    public PartitionDigester digests(MetadataTable table, int partition) {
         return switch (table) {
             case BUCKETS -> bucket(partition).digests();
             case OBJECTS -> object(partition).digests();
@@ -99,7 +99,7 @@ public final class ServedPartitions {
         objects.values().forEach(view -> add.accept(Topics.OBJECT_COMMANDS, view.open()));
         identities.values().forEach(view -> add.accept(Topics.IDENTITY_COMMANDS, view.open()));
         chunks.values().forEach(view -> add.accept(Topics.PLACEMENTS, view.open()));
-        chunks.values().forEach(view -> add.accept(Topics.SHARD_EVENTS, view.heard()));
+        chunks.values().forEach(view -> add.accept(Topics.SHARD_EVENTS, view.shardEvents()));
         return inputs;
     }
 
@@ -154,15 +154,15 @@ public final class ServedPartitions {
 
     /**
  * Opens a chunk partition.
- * @param away supplies the down and draining nodes; called from any thread
+ * @param unavailable supplies the down and draining nodes; called from any thread
  */
-    ChunkView openChunks(int partition, Rows rows, Supplier<NodesAway> away) {
+    ChunkView openChunks(int partition, Rows rows, Supplier<UnavailableNodes> unavailable) {
         ChunkView view =
                 new ChunkView(
                         new OpenPartition<>(partition, rows.position(0), null),
                         new OpenPartition<>(partition, rows.position(1), null),
                         rows,
-                        away);
+                        unavailable);
         chunks.put(partition, view);
         return view;
     }
@@ -182,7 +182,7 @@ public final class ServedPartitions {
 
     void close(ChunkView view) {
         chunks.remove(view.open().partition(), view);
-        view.heard().close();
+        view.shardEvents().close();
         view.open().close();
     }
 

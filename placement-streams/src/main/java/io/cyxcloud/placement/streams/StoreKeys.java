@@ -85,7 +85,7 @@ final class StoreKeys {
     /**
  * A position index that no source topic uses.
  */
-    private static final int TOLD = 0x7f;
+    private static final int EMITTED_UP_TO = 0x7f;
 
     private static final int LAST_EMITTED = 0x7e;
     private static final int FIRST_ANCHOR = 0x40;
@@ -102,8 +102,8 @@ final class StoreKeys {
     /**
  * Returns the key of the offset up to which events were emitted before this store was created.
  */
-    static Bytes told() {
-        return position(TOLD);
+    static Bytes emittedUpTo() {
+        return position(EMITTED_UP_TO);
     }
 
     static Bytes anchor(int source) {
@@ -117,7 +117,7 @@ final class StoreKeys {
     /**
  * Returns whether the row describes the topics that a running task reads and writes, rather than metadata.
  */
-    static boolean isOfTask(Bytes key) {
+    static boolean isTaskBookkeeping(Bytes key) {
         return isPosition(key) && key.get()[1] >= FIRST_ANCHOR;
     }
 
@@ -231,7 +231,7 @@ final class StoreKeys {
         return ByteBuffer.wrap(row.get()).getLong(1);
     }
 
-    static Bytes folded(int partition) {
+    static Bytes watermark(int partition) {
         return new Builder('f').number(partition, 4).key();
     }
 
@@ -243,33 +243,33 @@ final class StoreKeys {
         return new Builder('g').key();
     }
 
-    static Bytes held(NodeId node, StreamId stream) {
+    static Bytes streamOnNode(NodeId node, StreamId stream) {
         return new Builder('h').escaped(node.value()).uuid(stream.value()).key();
     }
 
     /**
  * Returns the key prefix of all streams on a node.
  */
-    static Bytes heldBy(NodeId node) {
+    static Bytes streamsOnNode(NodeId node) {
         return new Builder('h').escaped(node.value()).key();
     }
 
     /**
- * Extracts the stream id from a key built by {@link #held}.
+ * Extracts the stream id from a key built by {@link #streamOnNode}.
  */
-    static StreamId heldStream(Bytes row) {
+    static StreamId streamOfNodeIndexKey(Bytes row) {
         ByteBuffer key = ByteBuffer.wrap(row.get(), row.get().length - UUID_BYTES, UUID_BYTES);
         return new StreamId(new UUID(key.getLong(), key.getLong()));
     }
 
-    static Bytes walk(NodeId node) {
+    static Bytes nodeScan(NodeId node) {
         return new Builder('w').text(node.value()).key();
     }
 
     /**
  * Extracts the node id from a node scan key.
  */
-    static NodeId walkNode(Bytes row) {
+    static NodeId nodeOfScanKey(Bytes row) {
         byte[] bytes = row.get();
         return new NodeId(new String(bytes, 1, bytes.length - 1, StandardCharsets.UTF_8));
     }
@@ -278,7 +278,7 @@ final class StoreKeys {
         return new Builder('K').key();
     }
 
-    static Bytes orders() {
+    static Bytes adminResponses() {
         return new Builder('A').key();
     }
 
@@ -397,7 +397,7 @@ final class StoreKeys {
  * Returns the key prefix of the history of all object keys that start with {@code prefix}.
  */
     static Bytes historyOfPrefix(BucketId bucket, String prefix) {
-        return open(historyOfKey(bucket, prefix));
+        return withoutTerminator(historyOfKey(bucket, prefix));
     }
 
     /**
@@ -415,7 +415,7 @@ final class StoreKeys {
         return ByteBuffer.wrap(bytes).getLong(bytes.length - 2 * Long.BYTES);
     }
 
-    static Bytes pastBytes(BucketId bucket, String key, VersionId version) {
+    static Bytes historyInline(BucketId bucket, String key, VersionId version) {
         return new Builder('j').uuid(bucket.value()).escaped(key).uuid(version.value()).key();
     }
 
@@ -426,25 +426,25 @@ final class StoreKeys {
     /**
  * Returns the index key that schedules a history row for purging once it leaves the history window.
  */
-    static Bytes forgotten(long untilMs, Bytes row) {
+    static Bytes purgeEntry(long untilMs, Bytes row) {
         return new Builder('x').number(untilMs).bytes(row.get()).key();
     }
 
     /**
  * Returns the exclusive upper bound of the purge entries of rows superseded before a time.
  */
-    static Bytes forgottenBefore(long untilMs) {
+    static Bytes purgeEntriesBefore(long untilMs) {
         return new Builder('x').number(untilMs).key();
     }
 
-    static long forgottenUntilMs(Bytes row) {
+    static long purgeEntryUntilMs(Bytes row) {
         return ByteBuffer.wrap(row.get()).getLong(1);
     }
 
     /**
  * Extracts the key of the row to purge from a purge entry.
  */
-    static Bytes forgottenRow(Bytes row) {
+    static Bytes purgeEntryTarget(Bytes row) {
         return Bytes.wrap(Arrays.copyOfRange(row.get(), 1 + Long.BYTES, row.get().length));
     }
 
@@ -459,7 +459,7 @@ final class StoreKeys {
  * Returns the key prefix of the noncurrent versions of all object keys that start with {@code prefix}.
  */
     static Bytes versionsOfPrefix(BucketId bucket, String prefix) {
-        return open(versionsOfKey(bucket, prefix));
+        return withoutTerminator(versionsOfKey(bucket, prefix));
     }
 
     /**
@@ -469,7 +469,7 @@ final class StoreKeys {
         return escapedKey(row, SEQUENCE_BYTES);
     }
 
-    static Bytes seal(BucketId bucket) {
+    static Bytes fence(BucketId bucket) {
         return new Builder('s').uuid(bucket.value()).key();
     }
 
@@ -485,7 +485,7 @@ final class StoreKeys {
  * Returns the key prefix of the uploads of all object keys that start with {@code prefix}.
  */
     static Bytes uploadsOfPrefix(BucketId bucket, String prefix) {
-        return open(uploadsOfKey(bucket, prefix));
+        return withoutTerminator(uploadsOfKey(bucket, prefix));
     }
 
     /**
@@ -498,7 +498,7 @@ final class StoreKeys {
     /**
  * Removes the two-byte terminator from a key that ends with an escaped string.
  */
-    private static Bytes open(Bytes escaped) {
+    private static Bytes withoutTerminator(Bytes escaped) {
         return Bytes.wrap(Arrays.copyOf(escaped.get(), escaped.get().length - 2));
     }
 

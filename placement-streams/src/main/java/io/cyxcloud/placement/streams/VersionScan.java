@@ -12,7 +12,7 @@ import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.VersionName.NullVersion;
 import io.cyxcloud.placement.core.listing.Listing.Item;
-import io.cyxcloud.placement.core.listing.Pages;
+import io.cyxcloud.placement.core.listing.ListingPages;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import org.apache.kafka.common.utils.Bytes;
@@ -24,7 +24,7 @@ final class VersionScan {
     /**
  * The first row keys of the scans over current and noncurrent versions.
  */
-    record Start(Bytes currents, Bytes olders) {}
+    record Start(Bytes currentFrom, Bytes noncurrentFrom) {}
 
     private final VersionTables versions;
 
@@ -35,7 +35,7 @@ final class VersionScan {
     /**
  * Returns the start of a page whose query has a key marker.
  */
-    Start start(VersionsQuery query, ListQuery like) {
+    Start start(VersionsQuery query, ListQuery listQuery) {
         BucketId bucket = query.bucket();
         String key = query.keyMarker();
         Bytes current = StoreKeys.object(bucket, key);
@@ -43,12 +43,12 @@ final class VersionScan {
         Optional<Long> after = marker == null ? Optional.empty() : sequence(bucket, key, marker);
         if (after.isPresent()) {
             ObjectRow row = versions.current(bucket, key);
-            boolean isBehind = row != null && row.sequence() < after.get();
+            boolean isAfterMarker = row != null && row.sequence() < after.get();
             return new Start(
-                    isBehind ? current : StoreKeys.next(current),
+                    isAfterMarker ? current : StoreKeys.next(current),
                     StoreKeys.next(StoreKeys.version(bucket, key, after.get())));
         }
-        boolean isPrefix = key.equals(like.commonPrefix(key));
+        boolean isPrefix = key.equals(listQuery.commonPrefix(key));
         return isPrefix
                 ? new Start(
                         StoreKeys.after(current),
@@ -59,13 +59,13 @@ final class VersionScan {
     }
 
     static Item<ListedVersion> current(String key, byte[] row) {
-        return Pages.item(listed(key, VersionTables.OBJECT.decode(row), true));
+        return ListingPages.item(listed(key, VersionTables.OBJECT.decode(row), true));
     }
 
     /**
  * Returns a stateful function that converts the noncurrent rows of a single scan to listing items.
  */
-    BiFunction<String, byte[], Item<ListedVersion>> older(BucketId bucket) {
+    BiFunction<String, byte[], Item<ListedVersion>> noncurrentMapper(BucketId bucket) {
         String[] lastKey = {null};
         return (key, bytes) -> {
             VersionRow row = VersionTables.VERSION.decode(bytes);
@@ -75,7 +75,7 @@ final class VersionScan {
                     isFirstSeen
                             && row instanceof MarkerRow
                             && row.equals(versions.newest(bucket, key));
-            return Pages.item(listed(key, row, latest));
+            return ListingPages.item(listed(key, row, latest));
         };
     }
 

@@ -21,7 +21,7 @@ import io.cyxcloud.events.value.VersionName.ExactVersion;
 import io.cyxcloud.events.value.VersionName.NullVersion;
 import io.cyxcloud.placement.core.object.ErasureDecider;
 import io.cyxcloud.placement.core.object.ObjectState;
-import io.cyxcloud.placement.core.object.PastVersions;
+import io.cyxcloud.placement.core.object.KeyHistory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,14 +66,14 @@ final class VersionTables {
     /**
  * Returns a noncurrent version or a delete marker, without inline bytes.
  */
-    @Nullable VersionRow older(BucketId bucket, String key, long sequence) {
+    @Nullable VersionRow noncurrent(BucketId bucket, String key, long sequence) {
         return rows.find(VERSION, StoreKeys.version(bucket, key, sequence));
     }
 
     /**
  * Loads the noncurrent versions that the command can affect; see {@link ObjectState}.
  */
-    SortedMap<Long, VersionRow> olderFor(ForKey command, @Nullable ObjectRow current) {
+    SortedMap<Long, VersionRow> noncurrentFor(ForKey command, @Nullable ObjectRow current) {
         BucketId bucket = command.bucket();
         String key = command.key();
         if (command instanceof EraseObject) {
@@ -81,12 +81,12 @@ final class VersionTables {
         }
         VersionName named = command instanceof ForVersion forVersion ? forVersion.version() : null;
         List<VersionRow> found = new ArrayList<>();
-        nullSequence(bucket, key).map(at -> older(bucket, key, at)).ifPresent(found::add);
+        nullSequence(bucket, key).map(at -> noncurrent(bucket, key, at)).ifPresent(found::add);
         if (named instanceof ExactVersion exact) {
-            Optional.ofNullable(older(bucket, key, exact.sequence())).ifPresent(found::add);
+            Optional.ofNullable(noncurrent(bucket, key, exact.sequence())).ifPresent(found::add);
         }
-        boolean mayGo = command instanceof DeleteObject || command instanceof ExpireVersion;
-        if (current == null || (mayGo && named != null)) {
+        boolean mayDelete = command instanceof DeleteObject || command instanceof ExpireVersion;
+        if (current == null || (mayDelete && named != null)) {
             found.addAll(newest(bucket, key, NEWEST_LOADED));
         }
         if (command instanceof ExpireVersion && named != null) {
@@ -98,16 +98,16 @@ final class VersionTables {
     /**
  * Loads the part of the key's history that the command needs.
  */
-    PastVersions pastFor(ForKey command) {
+    KeyHistory historyFor(ForKey command) {
         BucketId bucket = command.bucket();
         String key = command.key();
         if (command instanceof EraseObject) {
             int rowsMax = ErasureDecider.ROWS_MAX + 1;
-            return new PastVersions(history.rows(bucket, key, rowsMax), Set.of(), 0);
+            return new KeyHistory(history.rows(bucket, key, rowsMax), Set.of(), 0);
         }
-        return command instanceof CommitObject commit && commit.restoredMs() > 0
-                ? new PastVersions(List.of(), Set.of(), history.erasedMs(bucket, key))
-                : PastVersions.UNKNOWN;
+        return command instanceof CommitObject commit && commit.restoredFromMs() > 0
+                ? new KeyHistory(List.of(), Set.of(), history.erasedMs(bucket, key))
+                : KeyHistory.UNKNOWN;
     }
 
     /**
@@ -121,7 +121,7 @@ final class VersionTables {
                 };
         List<VersionRow> newer = new ArrayList<>();
         sequence.ifPresent(at ->
-                rows.scanBack(
+                rows.scanBackward(
                         StoreKeys.versionsOfKey(bucket, key),
                         StoreKeys.version(bucket, key, at),
                         (_, row) -> {
@@ -155,12 +155,12 @@ final class VersionTables {
                             current != null && current.nullVersion()
                                     ? current
                                     : nullSequence(bucket, key)
-                                            .map(at -> older(bucket, key, at))
+                                            .map(at -> noncurrent(bucket, key, at))
                                             .orElse(null);
                     case ExactVersion(long sequence, VersionId _) ->
                             current != null && current.sequence() == sequence
                                     ? current
-                                    : older(bucket, key, sequence);
+                                    : noncurrent(bucket, key, sequence);
                 };
         if (found == null
                 || (name instanceof ExactVersion exact && !exact.id().equals(found.id()))) {
@@ -179,13 +179,13 @@ final class VersionTables {
     ObjectRow withBytes(BucketId bucket, String key, ObjectRow row) {
         return switch (row.version().body()) {
             case Streamed _ -> row;
-            case Inline inline when inline.sealed().size() > 0 -> row;
+            case Inline inline when inline.ciphertext().size() > 0 -> row;
             case Inline inline -> {
-                byte[] sealed = rows.findBytes(StoreKeys.inline(bucket, key, row.sequence()));
-                if (sealed == null) {
+                byte[] ciphertext = rows.findBytes(StoreKeys.inline(bucket, key, row.sequence()));
+                if (ciphertext == null) {
                     throw new IllegalStateException("the inline bytes of " + key + " are missing");
                 }
-                yield row.withVersion(row.version().withBody(with(inline, sealed)));
+                yield row.withVersion(row.version().withBody(with(inline, ciphertext)));
             }
         };
     }
@@ -202,10 +202,10 @@ final class VersionTables {
         if (past == null || !(past.version().body() instanceof Inline inline)) {
             return past;
         }
-        byte[] sealed = history.bytes(bucket, key, past.id());
-        return sealed == null // The version still exists as a noncurrent version.
+        byte[] ciphertext = history.bytes(bucket, key, past.id());
+        return ciphertext == null // The version still exists as a noncurrent version.
                 ? withBytes(bucket, key, past)
-                : past.withVersion(past.version().withBody(with(inline, sealed)));
+                : past.withVersion(past.version().withBody(with(inline, ciphertext)));
     }
 
     /** See {@link ObjectView#latestTags}. Sets equal to that of {@code past} are omitted. */
@@ -214,9 +214,9 @@ final class VersionTables {
         ObjectRow latest;
         if (current != null && current.id().equals(past.id())) {
             latest = current;
-        } else if (older(bucket, key, past.sequence()) instanceof ObjectRow kept
-                && kept.id().equals(past.id())) {
-            latest = kept;
+        } else if (noncurrent(bucket, key, past.sequence()) instanceof ObjectRow retained
+                && retained.id().equals(past.id())) {
+            latest = retained;
         } else {
             latest = history.lastState(bucket, key, past, timeMs);
         }
@@ -238,17 +238,17 @@ final class VersionTables {
     /**
  * Writes the differences between the two states, and moves superseded rows to the history.
  */
-    void store(ForKey command, ObjectState before, ObjectState after, CommandMoment at) {
+    void store(ForKey command, ObjectState before, ObjectState after, CommandTimestamp at) {
         BucketId bucket = command.bucket();
         String key = command.key();
-        Set<VersionId> erased = after.past().erased();
+        Set<VersionId> erased = after.history().erased();
         if (!erased.isEmpty()) {
-            history.erase(bucket, key, erased, after.past().erasedMs());
+            history.erase(bucket, key, erased, after.history().erasedMs());
         }
         if (!Objects.equals(before.row(), after.row())) {
             Bytes current = StoreKeys.object(bucket, key);
             if (before.row() != null && !erased.contains(before.row().id())) {
-                history.keep(bucket, key, before.row(), at);
+                history.archive(bucket, key, before.row(), at);
             }
             if (after.row() == null) {
                 rows.drop(current);
@@ -259,14 +259,14 @@ final class VersionTables {
         if (before.versions().equals(after.versions())) {
             return;
         }
-        if (!before.older().equals(after.older())) {
-            storeOlder(bucket, key, before.older(), after.older());
-            storeNullVersion(bucket, key, before.older(), after.older());
+        if (!before.noncurrent().equals(after.noncurrent())) {
+            storeNoncurrent(bucket, key, before.noncurrent(), after.noncurrent());
+            storeNullVersion(bucket, key, before.noncurrent(), after.noncurrent());
         }
         storeBytes(bucket, key, before, after, at);
     }
 
-    private void storeOlder(
+    private void storeNoncurrent(
             BucketId bucket,
             String key,
             SortedMap<Long, VersionRow> before,
@@ -288,11 +288,11 @@ final class VersionTables {
             String key,
             SortedMap<Long, VersionRow> before,
             SortedMap<Long, VersionRow> after) {
-        Optional<Long> was = nullSequence(before);
-        Optional<Long> is = nullSequence(after);
-        if (!was.equals(is)) {
+        Optional<Long> previous = nullSequence(before);
+        Optional<Long> updated = nullSequence(after);
+        if (!previous.equals(updated)) {
             Bytes at = StoreKeys.nullVersion(bucket, key);
-            is.ifPresentOrElse(
+            updated.ifPresentOrElse(
                     sequence ->
                             rows.putBytes(
                                     at, ByteBuffer.allocate(Long.BYTES).putLong(sequence).array()),
@@ -301,26 +301,26 @@ final class VersionTables {
     }
 
     private void storeBytes(
-            BucketId bucket, String key, ObjectState before, ObjectState after, CommandMoment at) {
-        Map<Long, ObjectRow> was = inlines(before);
-        Map<Long, ObjectRow> is = inlines(after);
-        was.forEach((sequence, row) -> {
-            ObjectRow now = is.get(sequence);
-            if (now == null || !now.id().equals(row.id())) {
-                Bytes place = StoreKeys.inline(bucket, key, sequence);
-                byte[] sealed = rows.findBytes(place);
-                if (sealed != null && !after.past().erased().contains(row.id())) {
-                    history.keepBytes(bucket, key, row.id(), sealed, at);
+            BucketId bucket, String key, ObjectState before, ObjectState after, CommandTimestamp at) {
+        Map<Long, ObjectRow> previous = inlines(before);
+        Map<Long, ObjectRow> updated = inlines(after);
+        previous.forEach((sequence, row) -> {
+            ObjectRow successor = updated.get(sequence);
+            if (successor == null || !successor.id().equals(row.id())) {
+                Bytes inlineKey = StoreKeys.inline(bucket, key, sequence);
+                byte[] ciphertext = rows.findBytes(inlineKey);
+                if (ciphertext != null && !after.history().erased().contains(row.id())) {
+                    history.archiveInlineBytes(bucket, key, row.id(), ciphertext, at);
                 }
-                if (now == null) {
-                    rows.drop(place);
+                if (successor == null) {
+                    rows.drop(inlineKey);
                 }
             }
         });
-        is.forEach((sequence, row) -> {
+        updated.forEach((sequence, row) -> {
             if (row.version().body() instanceof Inline inline
-                    && inline.sealed().size() > 0) { // Empty bytes mean that the row was loaded from the store.
-                rows.putBytes(StoreKeys.inline(bucket, key, sequence), inline.sealed().toArray());
+                    && inline.ciphertext().size() > 0) { // Empty bytes mean that the row was loaded from the store.
+                rows.putBytes(StoreKeys.inline(bucket, key, sequence), inline.ciphertext().toArray());
             }
         });
     }
@@ -341,8 +341,8 @@ final class VersionTables {
         return found;
     }
 
-    private static Optional<Long> nullSequence(SortedMap<Long, VersionRow> older) {
-        return older.values().stream()
+    private static Optional<Long> nullSequence(SortedMap<Long, VersionRow> noncurrent) {
+        return noncurrent.values().stream()
                 .filter(VersionRow::nullVersion)
                 .map(VersionRow::sequence)
                 .findFirst();
@@ -374,8 +374,8 @@ final class VersionTables {
         };
     }
 
-    private static Inline with(Inline inline, byte[] sealed) {
+    private static Inline with(Inline inline, byte[] ciphertext) {
         return new Inline(
-                inline.key(), io.cyxcloud.events.value.Bytes.copyOf(sealed), inline.lengthBytes());
+                inline.key(), io.cyxcloud.events.value.Bytes.copyOf(ciphertext), inline.lengthBytes());
     }
 }

@@ -46,7 +46,7 @@ class AsOfModelTest {
     private long number;
 
     @Test
-    void thePastIsWhatItWas() {
+    void asOfReadsMatchModel() {
         SimulatedPlacement placement = new SimulatedPlacement(3);
         try (Metadata metadata = metadata(placement)) {
             run(placement, metadata, COMMANDS);
@@ -62,7 +62,7 @@ class AsOfModelTest {
  * Each partition returns a partial result after a few rows, and the client continues the scan.
  */
     @Test
-    void aListingIsWholeHoweverFewRowsAPartitionLooksAt() {
+    void listingIsCompleteWithAnyScanLimit() {
         for (int rowsMax = 1; rowsMax <= 4; rowsMax++) {
             history.clear();
             SimulatedPlacement placement =
@@ -81,7 +81,7 @@ class AsOfModelTest {
  * The requested time is initially ahead of every partition's log time.
  */
     @Test
-    void theSameQuestionHasTheSameAnswerForEver() {
+    void asOfResultsAreRepeatable() {
         SimulatedPlacement placement = new SimulatedPlacement(3);
         try (Metadata metadata = metadata(placement)) {
             run(placement, metadata, 20);
@@ -99,7 +99,7 @@ class AsOfModelTest {
     }
 
     @Test
-    void beforeTheHorizonThereIsARefusal() {
+    void rejectsTimeBeforeHistoryWindow() {
         int horizonMs = 60;
         SimulatedPlacement placement = new SimulatedPlacement(1, horizonMs);
         try (Metadata metadata = metadata(placement)) {
@@ -143,7 +143,7 @@ class AsOfModelTest {
             } else {
                 write(metadata, "k" + "/".repeat(random.nextInt(2)) + random.nextInt(KEYS));
             }
-            history.put(placement.nowMs(), now(metadata));
+            history.put(placement.nowMs(), snapshot(metadata));
         }
     }
 
@@ -203,26 +203,26 @@ class AsOfModelTest {
     /**
  * Returns the current contents of the bucket. Other tests verify that they are correct.
  */
-    private static Map<String, ObjectVersion> now(Metadata metadata) {
-        Map<String, ObjectVersion> now = new TreeMap<>();
+    private static Map<String, ObjectVersion> snapshot(Metadata metadata) {
+        Map<String, ObjectVersion> current = new TreeMap<>();
         for (ListedObject listed : metadata.list(query("", "", "")).entries()) {
             ObjectRow row = requireNonNull(metadata.find(Given.BUCKET, listed.key(), null).row());
-            now.put(listed.key(), row.version());
+            current.put(listed.key(), row.version());
         }
-        return now;
+        return current;
     }
 
     private void check(Metadata metadata, long timeMs) {
-        Map<String, ObjectVersion> then = history.floorEntry(timeMs).getValue();
+        Map<String, ObjectVersion> expectedState = history.floorEntry(timeMs).getValue();
         String key = "k" + "/".repeat(random.nextInt(2)) + random.nextInt(KEYS);
         ObjectRow found = metadata.findAsOf(Given.BUCKET, key, timeMs).row();
         assertThat(found == null ? null : found.version())
                 .as("-Dseed=%d: %s at %d", seed, key, timeMs)
-                .isEqualTo(then.get(key));
+                .isEqualTo(expectedState.get(key));
         String delimiter = random.nextBoolean() ? "/" : "";
         String prefix = random.nextInt(3) == 0 ? "k1" : "";
         TreeSet<String> expected = new TreeSet<>();
-        for (String one : then.keySet()) {
+        for (String one : expectedState.keySet()) {
             if (one.startsWith(prefix)) {
                 String common = query(prefix, delimiter, "").commonPrefix(one);
                 expected.add(common == null ? one : common);

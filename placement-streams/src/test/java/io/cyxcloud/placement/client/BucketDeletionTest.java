@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cyxcloud.events.bucket.BucketCommand.BeginBucketDeletion;
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
-import io.cyxcloud.events.object.ObjectCommand.SealBucket;
+import io.cyxcloud.events.object.ObjectCommand.FenceBucket;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.query.BucketReply;
 import io.cyxcloud.events.query.BucketReply.BucketDone;
@@ -57,8 +57,8 @@ class BucketDeletionTest {
         return ((BucketDone) reply).row().bucket();
     }
 
-    private static ObjectReply put(Metadata through, BucketId bucket, int key) {
-        return through.execute(
+    private static ObjectReply put(Metadata client, BucketId bucket, int key) {
+        return client.execute(
                 new CommitObject(
                         command(), bucket, "k" + key, Given.version(key, 1), new Always()));
     }
@@ -67,7 +67,7 @@ class BucketDeletionTest {
  * Access to a deleted bucket must not grant access to another owner's bucket with the same name.
  */
     @Test
-    void aBucketThatAnotherOwnerMadeSinceIsNoSuccessor() {
+    void bucketRecreatedByAnotherOwnerIsNotSuccessor() {
         BucketId mine = create("b");
         assertThat(other.resolve("b")).isPresent();
         assertThat(metadata.deleteBucket("b")).isInstanceOf(BucketDone.class);
@@ -91,7 +91,7 @@ class BucketDeletionTest {
     @Test
     void noAcknowledgedObjectIsLost() throws Exception {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            int gone = 0;
+            int deleted = 0;
             int kept = 0;
             for (int round = 0; round < 200; round++) {
                 String name = "b" + round;
@@ -120,18 +120,18 @@ class BucketDeletionTest {
                 } else {
                     assertThat(written).as(replies.toString()).isZero();
                     assertThat(replies.stream().filter(BucketDone.class::isInstance)).hasSize(1);
-                    gone++;
+                    deleted++;
                 }
             }
-            assertThat(gone + kept).isEqualTo(200);
+            assertThat(deleted + kept).isEqualTo(200);
         }
     }
 
     @Test
-    void aDeletionThatWasGivenUpIsHealedByTheNextWriter() {
+    void nextWriterLiftsFenceOfAbandonedDeletion() {
         BucketId bucket = create("b");
         DeletionId abandoned = new DeletionId(UUID.randomUUID());
-        long longAgoMs = System.currentTimeMillis() - SealedWrites.DELETION_MAX.toMillis() - 1;
+        long longAgoMs = System.currentTimeMillis() - FenceAwareWrites.DELETION_TIMEOUT.toMillis() - 1;
         var _ = metadata.execute(new BeginBucketDeletion(command(), "b", abandoned, longAgoMs));
         for (int i = 0; i < PARTITIONS; i++) {
             var _ =
@@ -139,7 +139,7 @@ class BucketDeletionTest {
                             Topics.OBJECT_COMMANDS,
                             i,
                             new byte[0],
-                            new SealBucket(command(), bucket, abandoned));
+                            new FenceBucket(command(), bucket, abandoned));
         }
         for (int key = 0; key < 20; key++) {
             assertThat(put(metadata, bucket, key)).isInstanceOf(ObjectWritten.class);
@@ -148,7 +148,7 @@ class BucketDeletionTest {
     }
 
     @Test
-    void aStaleIdLeadsToTheBucketThatHasTheNameNow() {
+    void staleBucketIdResolvesToRecreatedBucket() {
         BucketId first = create("b");
         assertThat(other.resolve("b")).isPresent();
         assertThat(metadata.deleteBucket("b")).isInstanceOf(BucketDone.class);

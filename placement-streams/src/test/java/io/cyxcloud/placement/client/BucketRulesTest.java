@@ -68,7 +68,7 @@ class BucketRulesTest {
     }
 
     @Test
-    void whoAsksFinishesAnAnnouncementThatWasCutShort() {
+    void readerCompletesInterruptedBroadcast() {
         createBucket();
         try (RoutedMetadata dying =
                 new RoutedMetadata(placement.queries(), new DyingLog(placement), DEADLINE)) {
@@ -85,7 +85,7 @@ class BucketRulesTest {
     }
 
     @Test
-    void whoeverRepeatsTheChangeFinishesIt() {
+    void retryCompletesInterruptedBroadcast() {
         createBucket();
         try (RoutedMetadata dying =
                 new RoutedMetadata(placement.queries(), new DyingLog(placement), DEADLINE)) {
@@ -102,7 +102,7 @@ class BucketRulesTest {
  * The first version alternates between current and noncurrent, and every read must find it.
  */
     @Test
-    void aVersionThatStaysIsSeenAtEveryMoment() {
+    void retainedVersionIsAlwaysVisible() {
         createBucket();
         var _ = metadata.execute(versioning(BucketVersioning.ENABLED));
         VersionName kept = put("k");
@@ -141,7 +141,7 @@ class BucketRulesTest {
 
     private static void assertBytes(FoundVersion found) {
         var version = requireNonNull(found.row()).version();
-        assertThat(((Inline) version.body()).sealed()).isEqualTo(Bytes.ofHex(version.etag()));
+        assertThat(((Inline) version.body()).ciphertext()).isEqualTo(Bytes.ofHex(version.etag()));
     }
 
     private void createBucket() {

@@ -11,13 +11,13 @@ import io.cyxcloud.events.bucket.Lifecycle;
 import io.cyxcloud.events.bucket.LifecycleFilter;
 import io.cyxcloud.events.bucket.LifecycleRule;
 import io.cyxcloud.events.bucket.LifecycleRule.AfterDays;
-import io.cyxcloud.events.bucket.LifecycleRule.LoneMarkers;
+import io.cyxcloud.events.bucket.LifecycleRule.ExpiredDeleteMarkers;
 import io.cyxcloud.events.bucket.LifecycleRule.OnDate;
 import io.cyxcloud.events.bucket.TransitionMinimum;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
-import io.cyxcloud.events.object.ObjectCommand.HoldObject;
+import io.cyxcloud.events.object.ObjectCommand.SetObjectLegalHold;
 import io.cyxcloud.events.object.ObjectCommand.StartUpload;
 import io.cyxcloud.events.object.ObjectCommand.TagObject;
 import io.cyxcloud.events.object.ObjectVersion;
@@ -32,7 +32,7 @@ import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.UploadId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.placement.core.object.Given;
-import io.cyxcloud.placement.streams.LifecycleWalk;
+import io.cyxcloud.placement.streams.LifecycleScan;
 import io.cyxcloud.placement.streams.SimulatedPlacement;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,7 +55,7 @@ import org.junit.jupiter.api.Test;
 class LifecycleModelTest {
     private static final int OPERATIONS = 4_000;
     private static final int PARTITIONS = 3;
-    private static final int WALKS_MAX = 12;
+    private static final int SCANS_MAX = 12;
     private static final List<String> KEYS = List.of("a", "a/1", "a/2", "b", "b/1", "z\0");
 
     private final long seed = Long.getLong("seed", System.nanoTime());
@@ -114,7 +114,7 @@ class LifecycleModelTest {
     }
 
     @Test
-    void whatIsLeftIsWhatS3Leaves() {
+    void remainingVersionsMatchS3Model() {
         placement.stopTimeAt(nowMs);
         List<Bucket> buckets =
                 List.of(bucket("plain", false), bucket("versions", false), bucket("locks", true));
@@ -123,15 +123,15 @@ class LifecycleModelTest {
             if (random.nextInt(8) == 0) {
                 nowMs += random.nextLong(3 * Lifecycle.DAY_MS / 2);
                 placement.stopTimeAt(nowMs);
-                walk();
+                scan();
                 buckets.forEach(this::expire);
                 buckets.forEach(this::compare);
             }
         }
-        assertThat(expired).as(where()).isGreaterThan(OPERATIONS / 10);
+        assertThat(expired).as(seedHint()).isGreaterThan(OPERATIONS / 10);
     }
 
-    private String where() {
+    private String seedHint() {
         return "-Dseed=" + seed;
     }
 
@@ -201,7 +201,7 @@ class LifecycleModelTest {
                 switch (random.nextInt(6)) {
                     case 0, 1 -> new AfterDays(1 + random.nextInt(5));
                     case 2 -> new OnDate(nowMs + random.nextInt(100_000_000));
-                    case 3 -> new LoneMarkers(random.nextInt(3) > 0);
+                    case 3 -> new ExpiredDeleteMarkers(random.nextInt(3) > 0);
                     default -> null;
                 },
                 random.nextInt(4),
@@ -254,7 +254,7 @@ class LifecycleModelTest {
         Version current = current(bucket, key);
         if (current != null && bucket.name.equals("locks")) {
             current.hold = random.nextBoolean();
-            execute(new HoldObject(command(), bucket.id, key, null, current.hold, nowMs));
+            execute(new SetObjectLegalHold(command(), bucket.id, key, null, current.hold, nowMs));
         }
     }
 
@@ -282,29 +282,29 @@ class LifecycleModelTest {
     /**
  * Scans until nothing is due. Fails if due items are not removed within a bounded number of scans.
  */
-    private void walk() {
+    private void scan() {
         int found = 1;
         for (int i = 0; found > 0; i++) {
-            assertThat(i).as(where()).isLessThan(WALKS_MAX);
+            assertThat(i).as(seedHint()).isLessThan(SCANS_MAX);
             found = 0;
             for (int partition = 0; partition < PARTITIONS; partition++) {
-                found += walk(partition);
+                found += scan(partition);
             }
         }
     }
 
-    private int walk(int partition) {
-        LifecycleWalk walk = placement.served().object(partition).lifecycleWalk();
+    private int scan(int partition) {
+        LifecycleScan scanner = placement.served().object(partition).lifecycleScan();
         int found = 0;
         boolean ended = false;
         while (!ended) {
-            LifecycleWalk.Step step = walk.step(nowMs);
+            LifecycleScan.Step step = scanner.step(nowMs);
             for (ObjectCommand.ForKey due : step.due()) {
                 byte[] recordKey = RecordKeys.ofObject(due.bucket(), due.key());
                 var _ = placement.append(Topics.OBJECT_COMMANDS, partition, recordKey, due);
             }
             found += step.due().size();
-            ended = step.ended();
+            ended = step.finished();
         }
         return found;
     }
@@ -319,8 +319,8 @@ class LifecycleModelTest {
                         .anyMatch(rule ->
                                 rule.enabled()
                                         && rule.abortDays() > 0
-                                        && isOver(upload.startedMs, rule.abortDays())
-                                        && beginsSo(rule, upload.key)));
+                                        && hasElapsed(upload.startedMs, rule.abortDays())
+                                        && matchesPrefix(rule, upload.key)));
         expired += before - bucket.uploads.size();
         for (String key : List.copyOf(bucket.keys.keySet())) {
             boolean changes = true;
@@ -341,14 +341,14 @@ class LifecycleModelTest {
             return false;
         }
         for (LifecycleRule rule : bucket.rules) {
-            boolean goes =
+            boolean expires =
                     switch (rule.expiration()) {
-                        case AfterDays(int days) -> isOver(newest.writtenMs, days);
+                        case AfterDays(int days) -> hasElapsed(newest.writtenMs, days);
                         case OnDate(long fromMs) -> fromMs <= nowMs;
-                        case LoneMarkers(boolean removed) -> newest.isMarker && removed;
+                        case ExpiredDeleteMarkers(boolean removed) -> newest.isMarker && removed;
                         case null -> false;
                     };
-            if (goes && takes(rule, key, newest)) {
+            if (expires && appliesTo(rule, key, newest)) {
                 if (newest.isMarker) {
                     bucket.keys.remove(key);
                 } else {
@@ -370,14 +370,14 @@ class LifecycleModelTest {
             Version version = versions.get(i);
             int newer = i - 1;
             long sinceMs = versions.get(i - 1).writtenMs;
-            boolean goes =
+            boolean expires =
                     bucket.rules.stream()
                             .anyMatch(rule ->
                                     rule.noncurrentDays() > 0
                                             && newer >= rule.newerNoncurrent()
-                                            && isOver(sinceMs, rule.noncurrentDays())
-                                            && takes(rule, key, version));
-            if (goes && !version.hold) {
+                                            && hasElapsed(sinceMs, rule.noncurrentDays())
+                                            && appliesTo(rule, key, version));
+            if (expires && !version.hold) {
                 versions.remove(i);
                 changes = true;
             }
@@ -385,24 +385,24 @@ class LifecycleModelTest {
         return changes;
     }
 
-    private boolean isOver(long sinceMs, int days) {
+    private boolean hasElapsed(long sinceMs, int days) {
         LocalDate day = LocalDate.ofInstant(Instant.ofEpochMilli(sinceMs), ZoneOffset.UTC);
         Instant end = day.plusDays(days + 1L).atStartOfDay().toInstant(ZoneOffset.UTC);
         return !end.isAfter(Instant.ofEpochMilli(nowMs));
     }
 
-    private static boolean beginsSo(LifecycleRule rule, String key) {
+    private static boolean matchesPrefix(LifecycleRule rule, String key) {
         String prefix = rule.filter().prefix();
         return prefix == null || key.indexOf(prefix) == 0;
     }
 
-    private static boolean takes(LifecycleRule rule, String key, Version version) {
+    private static boolean appliesTo(LifecycleRule rule, String key, Version version) {
         LifecycleFilter filter = rule.filter();
         String tag = filter.tags().get("t");
         Long above = filter.sizeAboveBytes();
         Long below = filter.sizeBelowBytes();
         return rule.enabled()
-                && beginsSo(rule, key)
+                && matchesPrefix(rule, key)
                 && (tag == null || tag.equals(version.tags.get("t")))
                 && (above == null || version.sizeBytes > above)
                 && (below == null || version.sizeBytes < below);
@@ -415,7 +415,7 @@ class LifecycleModelTest {
                 expected.put(key, versions.toString());
             }
         });
-        Map<String, String> left =
+        Map<String, String> remaining =
                 metadata
                         .versions(new VersionsQuery(bucket.id, "", "", "", null, 1_000))
                         .entries()
@@ -431,9 +431,9 @@ class LifecycleModelTest {
                                                                         + version.modifiedMs()
                                                                 : version.id().toString(),
                                                 Collectors.joining(", ", "[", "]"))));
-        assertThat(left).as("%s of %s", where(), bucket.name).isEqualTo(expected);
+        assertThat(remaining).as("%s of %s", seedHint(), bucket.name).isEqualTo(expected);
         assertThat(metadata.uploads(new UploadsQuery(bucket.id, "", "", "", null, 1_000)).entries())
-                .as("%s uploads of %s", where(), bucket.name)
+                .as("%s uploads of %s", seedHint(), bucket.name)
                 .extracting(upload -> upload.upload())
                 .containsExactlyInAnyOrderElementsOf(
                         bucket.uploads.stream().map(Upload::id).toList());

@@ -6,24 +6,24 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class LogClockTest {
-    private final AtomicLong ownMs = new AtomicLong(1_000);
-    private final LogClock clock = new LogClock(ownMs::get);
+    private final AtomicLong localMs = new AtomicLong(1_000);
+    private final LogClock clock = new LogClock(localMs::get);
 
     @Test
-    void itGoesWithItsOwnClockUntilTheLogIsAhead() {
+    void followsLocalClockUntilLogIsAhead() {
         assertThat(clock.nowMs()).isEqualTo(1_000);
-        clock.learn(900);
+        clock.advanceTo(900);
         assertThat(clock.nowMs()).isEqualTo(1_000);
-        clock.learn(5_000);
-        ownMs.set(1_100);
+        clock.advanceTo(5_000);
+        localMs.set(1_100);
         assertThat(clock.nowMs()).isEqualTo(5_100);
     }
 
     @Test
-    void itIsNeverPutBack() {
-        clock.learn(5_000);
-        clock.learn(0);
-        clock.learn(2_000);
+    void neverMovesBackwards() {
+        clock.advanceTo(5_000);
+        clock.advanceTo(0);
+        clock.advanceTo(2_000);
         assertThat(clock.nowMs()).isEqualTo(5_000);
     }
 }

@@ -85,7 +85,7 @@ class ModelTest {
     private record ModelUpload(String key, TreeMap<Integer, UploadPart> parts) {}
 
     @Test
-    void everyReplyAndEveryPageIsAsInTheModel() {
+    void repliesAndPagesMatchModel() {
         for (int i = 0; i < OPERATIONS; i++) {
             String name = NAMES.get(random.nextInt(NAMES.size()));
             switch (random.nextInt(20)) {
@@ -123,10 +123,10 @@ class ModelTest {
                                 command(), name, new BucketId(UUID.randomUUID()), "me", "", 1));
         if (model.containsKey(name)) {
             assertThat(((BucketRejected) reply).reason())
-                    .as(where())
+                    .as(seedHint())
                     .isEqualTo(Rejection.BUCKET_EXISTS);
         } else {
-            assertThat(reply).as(where()).isInstanceOf(BucketDone.class);
+            assertThat(reply).as(seedHint()).isInstanceOf(BucketDone.class);
             model.put(name, new Model());
         }
     }
@@ -136,17 +136,17 @@ class ModelTest {
         Model bucket = model.get(name);
         if (bucket == null) {
             assertThat(((BucketRejected) reply).reason())
-                    .as(where())
+                    .as(seedHint())
                     .isEqualTo(Rejection.NO_SUCH_BUCKET);
         } else if (!bucket.objects.isEmpty() || !bucket.uploads.isEmpty()) {
             assertThat(((BucketRejected) reply).reason())
-                    .as(where())
+                    .as(seedHint())
                     .isEqualTo(Rejection.BUCKET_NOT_EMPTY);
             if (random.nextInt(3) == 0) {
                 empty(name, bucket);
             }
         } else {
-            assertThat(reply).as(where()).isInstanceOf(BucketDone.class);
+            assertThat(reply).as(seedHint()).isInstanceOf(BucketDone.class);
             model.remove(name);
         }
     }
@@ -173,14 +173,14 @@ class ModelTest {
         ObjectReply reply = metadata.execute(commit);
         Model bucket = model.get(name);
         if (bucket == null) {
-            rejects(reply, Rejection.NO_SUCH_BUCKET);
+            assertRejected(reply, Rejection.NO_SUCH_BUCKET);
         } else if (condition instanceof IfAbsent && bucket.objects.containsKey(key)) {
-            rejects(reply, Rejection.PRECONDITION_FAILED);
+            assertRejected(reply, Rejection.PRECONDITION_FAILED);
         } else {
-            assertThat(((ObjectWritten) reply).version()).as(where()).isEqualTo(version.id());
+            assertThat(((ObjectWritten) reply).version()).as(seedHint()).isEqualTo(version.id());
             bucket.objects.put(
                     key, new ModelObject(version.etag(), version.sizeBytes(), version.id()));
-            assertThat(metadata.execute(commit)).as("a retry, " + where()).isEqualTo(reply);
+            assertThat(metadata.execute(commit)).as("a retry, " + seedHint()).isEqualTo(reply);
         }
     }
 
@@ -195,10 +195,10 @@ class ModelTest {
         }
         ObjectReply reply = metadata.execute(new DeleteObject(command(), id, key, new Always(), 1));
         if (model.containsKey(name)) {
-            assertThat(reply).as(where()).isInstanceOf(ObjectAccepted.class);
+            assertThat(reply).as(seedHint()).isInstanceOf(ObjectAccepted.class);
             model.get(name).objects.remove(key);
         } else {
-            rejects(reply, Rejection.NO_SUCH_BUCKET);
+            assertRejected(reply, Rejection.NO_SUCH_BUCKET);
         }
     }
 
@@ -211,7 +211,7 @@ class ModelTest {
         String key = key();
         ModelObject expected = bucket.objects.get(key);
         assertThat(metadata.object(id, key).map(ObjectRow::version).map(v -> v.id()).orElse(null))
-                .as(where())
+                .as(seedHint())
                 .isEqualTo(expected == null ? null : expected.version());
     }
 
@@ -225,10 +225,10 @@ class ModelTest {
         ObjectReply reply =
                 metadata.execute(new StartUpload(command(), id, key, upload, TEMPLATE, 1));
         if (model.containsKey(name)) {
-            assertThat(reply).as(where()).isInstanceOf(ObjectAccepted.class);
+            assertThat(reply).as(seedHint()).isInstanceOf(ObjectAccepted.class);
             model.get(name).uploads.put(upload, new ModelUpload(key, new TreeMap<>()));
         } else {
-            rejects(reply, Rejection.NO_SUCH_BUCKET);
+            assertRejected(reply, Rejection.NO_SUCH_BUCKET);
         }
     }
 
@@ -245,11 +245,11 @@ class ModelTest {
                                     metadata.execute(
                                             new CommitPart(
                                                     command(), id, state.key(), upload, part)))
-                            .as(where())
+                            .as(seedHint())
                             .isInstanceOf(ObjectAccepted.class);
                     state.parts().put(part.number(), part);
                     assertThat(metadata.parts(id, state.key(), upload, 1, 2).orElseThrow().parts())
-                            .as(where())
+                            .as(seedHint())
                             .isEqualTo(
                                     state.parts().tailMap(1, false).values().stream()
                                             .limit(2)
@@ -277,22 +277,22 @@ class ModelTest {
                                     null);
                     ObjectReply reply = metadata.execute(complete);
                     if (parts.isEmpty()) {
-                        rejects(reply, Rejection.INVALID_ARGUMENT);
+                        assertRejected(reply, Rejection.INVALID_ARGUMENT);
                     } else if (parts.stream()
                             .limit(parts.size() - 1)
                             .anyMatch(p -> p.sizeBytes() < 5 << 20)) {
-                        rejects(reply, Rejection.ENTITY_TOO_SMALL);
+                        assertRejected(reply, Rejection.ENTITY_TOO_SMALL);
                     } else {
                         long size = parts.stream().mapToLong(UploadPart::sizeBytes).sum();
                         ObjectWritten written = (ObjectWritten) reply;
-                        assertThat(written.sizeBytes()).as(where()).isEqualTo(size);
+                        assertThat(written.sizeBytes()).as(seedHint()).isEqualTo(size);
                         Model bucket = requireNonNull(model.get(name));
                         bucket.uploads.remove(upload);
                         bucket.objects.put(
                                 state.key(),
                                 new ModelObject(written.etag(), size, complete.version()));
                         assertThat(metadata.parts(id, state.key(), upload, 0, 1)).isEmpty();
-                        assertThat(metadata.execute(complete)).as(where()).isEqualTo(reply);
+                        assertThat(metadata.execute(complete)).as(seedHint()).isEqualTo(reply);
                     }
                 });
     }
@@ -304,7 +304,7 @@ class ModelTest {
                     AbortUpload abort = new AbortUpload(command(), id, state.key(), upload, 1);
                     assertThat(metadata.execute(abort)).isInstanceOf(ObjectAccepted.class);
                     requireNonNull(model.get(name)).uploads.remove(upload);
-                    rejects(metadata.execute(abort), Rejection.NO_SUCH_UPLOAD);
+                    assertRejected(metadata.execute(abort), Rejection.NO_SUCH_UPLOAD);
                 });
     }
 
@@ -334,7 +334,7 @@ class ModelTest {
         if (bucket == null) {
             assertThatThrownBy(
                             () -> metadata.list(new ListQuery(id, prefix, delimiter, "", keysMax)))
-                    .as(where())
+                    .as(seedHint())
                     .isInstanceOf(NoSuchBucketException.class);
             return;
         }
@@ -344,12 +344,12 @@ class ModelTest {
         do {
             page = metadata.list(new ListQuery(id, prefix, delimiter, startAfter, keysMax));
             assertThat(page.entries().size() + page.commonPrefixes().size())
-                    .as(where())
+                    .as(seedHint())
                     .isLessThanOrEqualTo(keysMax);
             TreeSet<String> inOrder = new TreeSet<>(Listing::compareUtf8);
             for (ListedObject entry : page.entries()) {
                 ModelObject expected = requireNonNull(bucket.objects.get(entry.key()));
-                assertThat(entry.etag()).as(where()).isEqualTo(expected.etag());
+                assertThat(entry.etag()).as(seedHint()).isEqualTo(expected.etag());
                 assertThat(entry.sizeBytes()).isEqualTo(expected.sizeBytes());
                 inOrder.add(entry.key());
             }
@@ -358,7 +358,7 @@ class ModelTest {
             startAfter = page.nextStartAfter();
         } while (page.truncated());
         assertThat(seen)
-                .as(where())
+                .as(seedHint())
                 .isEqualTo(expected(bucket.objects.keySet(), prefix, delimiter));
     }
 
@@ -395,15 +395,15 @@ class ModelTest {
             idMarker = page.nextUploadIdMarker();
         } while (page.truncated());
         assertThat(seen)
-                .as(where())
+                .as(seedHint())
                 .doesNotHaveDuplicates()
                 .containsExactlyInAnyOrderElementsOf(bucket.uploads.keySet());
-        assertThat(keys).as(where()).isSortedAccordingTo(Listing::compareUtf8);
+        assertThat(keys).as(seedHint()).isSortedAccordingTo(Listing::compareUtf8);
     }
 
-    private void rejects(ObjectReply reply, Rejection reason) {
+    private void assertRejected(ObjectReply reply, Rejection reason) {
         assertThat(reply)
-                .as(where())
+                .as(seedHint())
                 .isInstanceOfSatisfying(
                         ObjectRejected.class, r -> assertThat(r.reason()).isEqualTo(reason));
     }
@@ -421,7 +421,7 @@ class ModelTest {
         return key.toString();
     }
 
-    private String where() {
+    private String seedHint() {
         return "-Dseed=" + seed;
     }
 }

@@ -2,9 +2,9 @@ package io.cyxcloud.placement.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.events.query.MetadataAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.OwnersAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.UnavailableAnswer;
+import io.cyxcloud.events.query.MetadataResponse;
+import io.cyxcloud.events.query.MetadataResponse.OwnersResponse;
+import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.events.query.MetadataQuery;
 import io.cyxcloud.events.query.MetadataTable;
 import io.cyxcloud.events.query.OwnedPartition;
@@ -28,30 +28,30 @@ class OwnerDirectoryTest {
     private static final QueryEndpoint B = new QueryEndpoint("b", 1);
     private static final QueryEndpoint C = new QueryEndpoint("c", 1);
 
-    private final Map<QueryEndpoint, List<OwnedPartition>> says = new ConcurrentHashMap<>();
-    private final AtomicInteger asked = new AtomicInteger();
+    private final Map<QueryEndpoint, List<OwnedPartition>> reports = new ConcurrentHashMap<>();
+    private final AtomicInteger queryCount = new AtomicInteger();
 
     /**
  * An instance without an entry stays silent until the query times out.
  */
-    private final OwnerDirectory directory = new OwnerDirectory(List.of(A, B), this::answer);
+    private final OwnerDirectory directory = new OwnerDirectory(List.of(A, B), this::respond);
 
-    private CompletableFuture<MetadataAnswer> answer(
+    private CompletableFuture<MetadataResponse> respond(
             QueryEndpoint to, MetadataQuery query, long withinMs) {
-        asked.incrementAndGet();
-        List<OwnedPartition> said = says.get(to);
-        return said == null
-                ? new CompletableFuture<MetadataAnswer>()
+        queryCount.incrementAndGet();
+        List<OwnedPartition> reported = reports.get(to);
+        return reported == null
+                ? new CompletableFuture<MetadataResponse>()
                         .completeOnTimeout(
-                                new UnavailableAnswer("silent"), withinMs, TimeUnit.MILLISECONDS)
-                : CompletableFuture.completedFuture(new OwnersAnswer(said));
+                                new UnavailableResponse("silent"), withinMs, TimeUnit.MILLISECONDS)
+                : CompletableFuture.completedFuture(new OwnersResponse(reported));
     }
 
     private static OwnedPartition claim(QueryEndpoint by, int partition, long applied) {
         return new OwnedPartition(partition, by.host(), by.port(), true, applied);
     }
 
-    private static OwnedPartition cutOff(QueryEndpoint by, int partition) {
+    private static OwnedPartition staleClaim(QueryEndpoint by, int partition) {
         return new OwnedPartition(partition, by.host(), by.port(), false, 1_000);
     }
 
@@ -61,17 +61,17 @@ class OwnerDirectoryTest {
     }
 
     @Test
-    void ofTwoThatClaimAPartitionTheOneThatIsFurtherIsBelieved() {
-        says.put(A, List.of(claim(A, 0, 7), claim(A, 1, 8)));
-        says.put(B, List.of(claim(B, 0, 8), claim(B, 1, 7)));
+    void claimWithHigherAppliedOffsetWins() {
+        reports.put(A, List.of(claim(A, 0, 7), claim(A, 1, 8)));
+        reports.put(B, List.of(claim(B, 0, 8), claim(B, 1, 7)));
         assertThat(owner(0, false)).contains(B);
         assertThat(owner(1, false)).contains(A);
     }
 
     @Test
-    void oneThatIsCutOffOwnsNothingAndAnswersWhatMayBeStale() {
-        says.put(A, List.of(cutOff(A, 0), cutOff(A, 1)));
-        says.put(B, List.of(claim(B, 1, 7)));
+    void isolatedInstanceServesOnlyStaleReads() {
+        reports.put(A, List.of(staleClaim(A, 0), staleClaim(A, 1)));
+        reports.put(B, List.of(claim(B, 1, 7)));
         assertThat(owner(0, false)).isEmpty();
         assertThat(owner(0, true)).contains(A);
         assertThat(owner(1, false)).contains(B);
@@ -81,14 +81,14 @@ class OwnerDirectoryTest {
     }
 
     @Test
-    void anOwnerThatIsCutOffIsOwnerNoMore() {
-        says.put(A, List.of(claim(A, 0, 7)));
-        says.put(B, List.of());
+    void isolatedOwnerLosesOwnership() {
+        reports.put(A, List.of(claim(A, 0, 7)));
+        reports.put(B, List.of());
         assertThat(owner(0, false)).contains(A);
-        says.put(A, List.of(cutOff(A, 0)));
+        reports.put(A, List.of(staleClaim(A, 0)));
         assertThat(owner(1, false)).as("unowned, so all instances are queried").isEmpty();
         assertThat(owner(0, false)).isEmpty();
-        says.put(B, List.of(claim(B, 0, 7)));
+        reports.put(B, List.of(claim(B, 0, 7)));
         assertThat(owner(0, false)).contains(B);
     }
 
@@ -96,30 +96,30 @@ class OwnerDirectoryTest {
  * B is silent, so all lookups of unowned partitions wait for it concurrently.
  */
     @Test
-    void whoLooksAtTheSameTimeSharesTheQuestionAndWaitsForNobodyElse() {
-        says.put(A, List.of(claim(A, 0, 7)));
+    void concurrentLookupsShareOneQueryAndDoNotBlockEachOther() {
+        reports.put(A, List.of(claim(A, 0, 7)));
         long beganNs = System.nanoTime();
-        List<CompletableFuture<Optional<QueryEndpoint>>> nobodys = new ArrayList<>();
+        List<CompletableFuture<Optional<QueryEndpoint>>> unownedLookups = new ArrayList<>();
         for (int partition = 1; partition <= 20; partition++) {
             int one = partition;
-            nobodys.add(
+            unownedLookups.add(
                     CompletableFuture.supplyAsync(
                             () -> owner(one, false), Thread::startVirtualThread));
         }
         assertThat(owner(0, false)).contains(A);
-        nobodys.forEach(one -> assertThat(one.join()).isEmpty());
+        unownedLookups.forEach(one -> assertThat(one.join()).isEmpty());
         assertThat(Duration.ofNanos(System.nanoTime() - beganNs)).isLessThan(Duration.ofSeconds(3));
-        assertThat(asked.get()).isLessThan(20);
+        assertThat(queryCount.get()).isLessThan(20);
     }
 
     @Test
-    void hearsayLeadsToInstancesThatAreNotKnown() {
-        says.put(A, List.of(new OwnedPartition(0, C.host(), C.port())));
-        says.put(B, List.of());
+    void discoversInstancesFromIndirectReports() {
+        reports.put(A, List.of(new OwnedPartition(0, C.host(), C.port())));
+        reports.put(B, List.of());
         assertThat(owner(0, false)).contains(C);
-        directory.forget(TABLE, 0, C);
-        says.put(A, List.of());
-        says.put(C, List.of(claim(C, 0, 1)));
+        directory.invalidate(TABLE, 0, C);
+        reports.put(A, List.of());
+        reports.put(C, List.of(claim(C, 0, 1)));
         assertThat(owner(0, false)).as("now queried directly").contains(C);
     }
 }

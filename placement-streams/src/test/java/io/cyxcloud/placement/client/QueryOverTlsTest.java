@@ -5,13 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.cyxcloud.events.query.ListQuery;
 import io.cyxcloud.events.query.ListedObject;
-import io.cyxcloud.events.query.MetadataAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.BucketAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.NotOwnerAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.ObjectPageAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.OwnersAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.RefusedAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.UnavailableAnswer;
+import io.cyxcloud.events.query.MetadataResponse;
+import io.cyxcloud.events.query.MetadataResponse.BucketResponse;
+import io.cyxcloud.events.query.MetadataResponse.NotOwnerResponse;
+import io.cyxcloud.events.query.MetadataResponse.ObjectPageResponse;
+import io.cyxcloud.events.query.MetadataResponse.OwnersResponse;
+import io.cyxcloud.events.query.MetadataResponse.InvalidQueryResponse;
+import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.events.query.MetadataQuery;
 import io.cyxcloud.events.query.MetadataQuery.FindBucket;
 import io.cyxcloud.events.query.MetadataQuery.FindOwners;
@@ -63,8 +63,8 @@ class QueryOverTlsTest {
     private static TestAuthority authority;
 
     private final List<AutoCloseable> open = new ArrayList<>();
-    private final AtomicInteger asked = new AtomicInteger();
-    private final AtomicInteger askedStaleOk = new AtomicInteger();
+    private final AtomicInteger queryCount = new AtomicInteger();
+    private final AtomicInteger staleOkQueryCount = new AtomicInteger();
     private final Map<MetadataQuery, Optional<TraceContext>> traces = new ConcurrentHashMap<>();
     private QueryEndpoint address;
 
@@ -109,20 +109,20 @@ class QueryOverTlsTest {
     private static HttpRoute warm(HttpRoute route) {
         await().atMost(Duration.ofSeconds(30))
                 .untilAsserted(() ->
-                        assertThat(route.ask(new FindBucket("b"), WITHIN))
-                                .isEqualTo(new BucketAnswer(null)));
+                        assertThat(route.query(new FindBucket("b"), WITHIN))
+                                .isEqualTo(new BucketResponse(null)));
         return route;
     }
 
     /**
  * Retries like a real client if the machine is too busy to respond in time.
  */
-    private static MetadataAnswer ask(HttpRoute route, MetadataQuery query) {
+    private static MetadataResponse query(HttpRoute route, MetadataQuery query) {
         return await().atMost(Duration.ofSeconds(30))
                 .until(
-                        () -> route.ask(query, WITHIN),
-                        answer ->
-                                !(answer instanceof UnavailableAnswer late
+                        () -> route.query(query, WITHIN),
+                        response ->
+                                !(response instanceof UnavailableResponse late
                                         && late.detail().contains("does not respond")));
     }
 
@@ -134,32 +134,32 @@ class QueryOverTlsTest {
         }
 
         @Override
-        public MetadataAnswer ask(MetadataQuery query, Duration within) {
-            asked.incrementAndGet();
+        public MetadataResponse query(MetadataQuery query, Duration within) {
+            queryCount.incrementAndGet();
             traces.put(query, Optional.ofNullable(TraceContext.current()));
             return switch (query) {
                 case FindOwners _ ->
-                        new OwnersAnswer(
+                        new OwnersResponse(
                                 List.of(
                                         new OwnedPartition(0, self.host(), self.port()),
                                         new OwnedPartition(1, self.host(), self.port())));
                 case FindBucket(String name) when name.equals("late") -> late(within);
-                case FindBucket _ -> new BucketAnswer(null);
-                case ListObjects list when list.partition() == 1 -> new NotOwnerAnswer(1);
-                case ListObjects _ -> new ObjectPageAnswer(largePage(), Given.deletion(1));
-                default -> new RefusedAnswer("unknown");
+                case FindBucket _ -> new BucketResponse(null);
+                case ListObjects list when list.partition() == 1 -> new NotOwnerResponse(1);
+                case ListObjects _ -> new ObjectPageResponse(largePage(), Given.deletion(1));
+                default -> new InvalidQueryResponse("unknown");
             };
         }
 
         @Override
-        public MetadataAnswer askStaleOk(MetadataQuery query, Duration within) {
-            askedStaleOk.incrementAndGet();
-            return ask(query, within);
+        public MetadataResponse queryStaleOk(MetadataQuery query, Duration within) {
+            staleOkQueryCount.incrementAndGet();
+            return query(query, within);
         }
 
-        private MetadataAnswer late(Duration within) {
+        private MetadataResponse late(Duration within) {
             assertThat(within).isLessThanOrEqualTo(WITHIN);
-            return new UnavailableAnswer("after " + within.toMillis());
+            return new UnavailableResponse("after " + within.toMillis());
         }
 
         @Override
@@ -179,89 +179,89 @@ class QueryOverTlsTest {
     }
 
     @Test
-    void questionsGoToTheOwnerAndAnswersComeBack() {
+    void routesQueryToOwner() {
         HttpRoute route = warm(connect("gateway", address));
-        assertThat(ask(route, list(0)))
-                .isEqualTo(new ObjectPageAnswer(largePage(), Given.deletion(1)));
+        assertThat(query(route, list(0)))
+                .isEqualTo(new ObjectPageResponse(largePage(), Given.deletion(1)));
     }
 
     @Test
-    void manyAtOnceShareFewConnections() throws Exception {
+    void concurrentQueriesShareConnections() throws Exception {
         HttpRoute route = warm(connect("gateway", address));
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Future<MetadataAnswer>> answers = new ArrayList<>();
+            List<Future<MetadataResponse>> responses = new ArrayList<>();
             for (int i = 0; i < 500; i++) {
-                answers.add(threads.submit(() -> ask(route, new FindBucket("b"))));
+                responses.add(threads.submit(() -> query(route, new FindBucket("b"))));
             }
-            for (Future<MetadataAnswer> answer : answers) {
-                assertThat(answer.get()).isEqualTo(new BucketAnswer(null));
+            for (Future<MetadataResponse> response : responses) {
+                assertThat(response.get()).isEqualTo(new BucketResponse(null));
             }
         }
     }
 
     @Test
-    void whatTheyArePartOfGoesAlong() {
+    void propagatesTraceContext() {
         HttpRoute route = warm(connect("gateway", address));
         TraceContext trace = new TraceContext("a1".repeat(16), "b2".repeat(8));
         for (MetadataQuery query : List.of(new FindBucket("b"), list(0))) {
-            var _ = TraceContext.within(trace, () -> route.ask(query, WITHIN));
+            var _ = TraceContext.within(trace, () -> route.query(query, WITHIN));
             assertThat(traces.get(query)).contains(trace);
-            var _ = route.ask(query, WITHIN);
+            var _ = route.query(query, WITHIN);
             assertThat(traces.get(query)).isEmpty();
         }
     }
 
     @Test
-    void notOwnerMakesTheRouteLookAgain() {
+    void notOwnerResponseTriggersRediscovery() {
         HttpRoute route = warm(connect("gateway", address));
-        assertThat(route.ask(list(1), WITHIN)).isEqualTo(new NotOwnerAnswer(1));
-        int before = asked.get();
-        assertThat(route.ask(list(0), WITHIN)).isInstanceOf(ObjectPageAnswer.class);
-        assertThat(asked.get() - before).as("the other partition's owner is still cached").isEqualTo(1);
-        assertThat(route.ask(list(1), WITHIN)).isEqualTo(new NotOwnerAnswer(1));
-        assertThat(asked.get() - before).as("owner discovery, then the query").isEqualTo(3);
-        assertThat(route.ask(list(7), WITHIN)).as("unowned").isEqualTo(new NotOwnerAnswer(7));
+        assertThat(route.query(list(1), WITHIN)).isEqualTo(new NotOwnerResponse(1));
+        int before = queryCount.get();
+        assertThat(route.query(list(0), WITHIN)).isInstanceOf(ObjectPageResponse.class);
+        assertThat(queryCount.get() - before).as("the other partition's owner is still cached").isEqualTo(1);
+        assertThat(route.query(list(1), WITHIN)).isEqualTo(new NotOwnerResponse(1));
+        assertThat(queryCount.get() - before).as("owner discovery, then the query").isEqualTo(3);
+        assertThat(route.query(list(7), WITHIN)).as("unowned").isEqualTo(new NotOwnerResponse(7));
     }
 
     @Test
-    void aDeadInstanceIsPassedOver() throws Exception {
+    void skipsDeadInstance() throws Exception {
         warm(connect("gateway", free(), address));
     }
 
     @Test
-    void theDeadlineTravels() {
+    void propagatesDeadline() {
         HttpRoute route = warm(connect("gateway", address));
-        assertThat(route.ask(new FindBucket("late"), WITHIN)).isInstanceOf(UnavailableAnswer.class);
+        assertThat(route.query(new FindBucket("late"), WITHIN)).isInstanceOf(UnavailableResponse.class);
     }
 
     @Test
-    void thatAStaleAnswerWillDoTravels() {
+    void propagatesStaleOkFlag() {
         HttpRoute route = warm(connect("gateway", address));
-        assertThat(ask(route, list(0))).isInstanceOf(ObjectPageAnswer.class);
-        assertThat(askedStaleOk).hasValue(0);
-        assertThat(route.askStaleOk(new FindBucket("b"), WITHIN)).isEqualTo(new BucketAnswer(null));
-        assertThat(askedStaleOk).hasValue(1);
-        assertThat(route.askStaleOk(list(0), WITHIN)).isInstanceOf(ObjectPageAnswer.class);
-        assertThat(askedStaleOk).hasValue(2);
+        assertThat(query(route, list(0))).isInstanceOf(ObjectPageResponse.class);
+        assertThat(staleOkQueryCount).hasValue(0);
+        assertThat(route.queryStaleOk(new FindBucket("b"), WITHIN)).isEqualTo(new BucketResponse(null));
+        assertThat(staleOkQueryCount).hasValue(1);
+        assertThat(route.queryStaleOk(list(0), WITHIN)).isInstanceOf(ObjectPageResponse.class);
+        assertThat(staleOkQueryCount).hasValue(2);
     }
 
     @Test
     void rolesAreCheckedOnBothSides() throws Exception {
-        assertThat(connect("stranger", address).ask(new FindBucket("b"), WITHIN))
-                .isEqualTo(new NotOwnerAnswer(0));
-        assertThat(connect("gateway", serve("node")).ask(new FindBucket("b"), WITHIN))
-                .isEqualTo(new NotOwnerAnswer(0));
-        assertThat(asked).as("queries that reached the backend").hasValue(0);
+        assertThat(connect("stranger", address).query(new FindBucket("b"), WITHIN))
+                .isEqualTo(new NotOwnerResponse(0));
+        assertThat(connect("gateway", serve("node")).query(new FindBucket("b"), WITHIN))
+                .isEqualTo(new NotOwnerResponse(0));
+        assertThat(queryCount).as("queries that reached the backend").hasValue(0);
     }
 
-    private void awaitAnswer(HttpRoute route, MetadataAnswer answer) {
+    private void awaitResponse(HttpRoute route, MetadataResponse response) {
         await().atMost(Duration.ofSeconds(30))
                 .untilAsserted(
-                        () -> assertThat(route.ask(new FindBucket("b"), WITHIN)).isEqualTo(answer));
+                        () -> assertThat(route.query(new FindBucket("b"), WITHIN)).isEqualTo(response));
     }
 
     @Test
-    void aRevokedPeerIsTurnedAwayOnTheConnectionItHas(@TempDir Path own) throws Exception {
+    void rejectsRevokedPeerOnExistingConnection(@TempDir Path own) throws Exception {
         TestAuthority authority = new TestAuthority(own);
         TlsFiles serverTls = authority.issue("placement", "p1");
         TlsFiles revokedTls = authority.issue("gateway", "g1");
@@ -275,15 +275,15 @@ class QueryOverTlsTest {
 
         authority.revoke(revokedTls);
 
-        awaitAnswer(revoked, new NotOwnerAnswer(0));
-        int before = asked.get();
-        assertThat(revoked.ask(new FindBucket("b"), WITHIN)).isEqualTo(new NotOwnerAnswer(0));
-        assertThat(asked).hasValue(before);
+        awaitResponse(revoked, new NotOwnerResponse(0));
+        int before = queryCount.get();
+        assertThat(revoked.query(new FindBucket("b"), WITHIN)).isEqualTo(new NotOwnerResponse(0));
+        assertThat(queryCount).hasValue(before);
         warm(good);
 
         // Clients also reject a revoked server.
         authority.revoke(serverTls);
-        awaitAnswer(good, new NotOwnerAnswer(0));
+        awaitResponse(good, new NotOwnerResponse(0));
     }
 
     @Test
@@ -296,24 +296,24 @@ class QueryOverTlsTest {
         HttpRoute early = new HttpRoute(List.of(at), clientTls);
         open.add(early);
         warm(early);
-        BigInteger first = shownBy(at, clientTls);
+        BigInteger first = serverSerial(at, clientTls);
 
         authority.renew(serverTls, "placement", "p1");
         authority.renew(clientTls, "gateway", "g1");
 
         await().atMost(Duration.ofSeconds(30))
-                .until(() -> shownBy(at, clientTls).equals(TestAuthority.serial(serverTls)));
-        assertThat(shownBy(at, clientTls)).isNotEqualTo(first);
+                .until(() -> serverSerial(at, clientTls).equals(TestAuthority.serial(serverTls)));
+        assertThat(serverSerial(at, clientTls)).isNotEqualTo(first);
         warm(early);
         Files.writeString(serverTls.key(), "half a key");
         warm(early);
-        assertThat(shownBy(at, clientTls)).isNotEqualTo(first);
+        assertThat(serverSerial(at, clientTls)).isNotEqualTo(first);
     }
 
     /**
  * Returns the serial number of the certificate that the server presents to a new connection.
  */
-    private static BigInteger shownBy(QueryEndpoint at, TlsFiles tls) throws Exception {
+    private static BigInteger serverSerial(QueryEndpoint at, TlsFiles tls) throws Exception {
         TlsSnapshot files = TlsSnapshot.read(tls);
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
@@ -322,7 +322,7 @@ class QueryOverTlsTest {
         var key =
                 KeyFactory.getInstance("EC")
                         .generatePrivate(new PKCS8EncodedKeySpec(Base64.getDecoder().decode(pem)));
-        store.setKeyEntry("own", key, new char[0], new Certificate[] {files.own()});
+        store.setKeyEntry("own", key, new char[0], new Certificate[] {files.certificate()});
         var trust = TrustManagerFactory.getInstance("PKIX");
         trust.init(store);
         var keys = KeyManagerFactory.getInstance("PKIX");

@@ -10,7 +10,7 @@ import io.cyxcloud.events.query.ListQuery;
 import io.cyxcloud.events.query.ListedObject;
 import io.cyxcloud.events.topic.Topic;
 import io.cyxcloud.placement.core.object.Given;
-import io.cyxcloud.placement.query.LogEnds;
+import io.cyxcloud.placement.query.EndOffsetSource;
 import io.cyxcloud.placement.streams.SimulatedPlacement;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -24,11 +24,11 @@ class StaleReadsTest {
     private final SimulatedPlacement placement = new SimulatedPlacement(3);
 
     private final Metadata metadata = metadata(placement, Duration.ofSeconds(10));
-    private final Metadata cutOff =
+    private final Metadata isolated =
             metadata(
-                    new LogEnds() {
+                    new EndOffsetSource() {
                         @Override
-                        public CompletableFuture<Long> end(Topic<?> topic, int partition) {
+                        public CompletableFuture<Long> endOffset(Topic<?> topic, int partition) {
                             return new CompletableFuture<>();
                         }
 
@@ -37,17 +37,17 @@ class StaleReadsTest {
                     },
                     Duration.ofMillis(50));
 
-    private Metadata metadata(LogEnds ends, Duration deadline) {
+    private Metadata metadata(EndOffsetSource ends, Duration deadline) {
         return new RoutedMetadata(placement.queries(ends), placement, deadline);
     }
 
     @Test
-    void whatWasFoldedIsReadWithoutTheLog() {
+    void staleReadsWorkWithoutEventLog() {
         var _ =
                 metadata.execute(
                         new CreateBucket(Given.command(1), "bucket", Given.BUCKET, "o", "", 1));
         write(2, "a");
-        Metadata staleOk = cutOff.staleOk();
+        Metadata staleOk = isolated.staleOk();
         assertThat(staleOk.resolve("bucket")).isEqualTo(metadata.bucket("bucket"));
         assertThat(staleOk.find(Given.BUCKET, "a", null))
                 .isEqualTo(metadata.find(Given.BUCKET, "a", null));
@@ -57,15 +57,15 @@ class StaleReadsTest {
                 .containsExactly("a", "b");
         assertThat(staleOk.rules("bucket")).isEqualTo(metadata.rules("bucket"));
 
-        assertThatThrownBy(() -> cutOff.bucket("bucket"))
+        assertThatThrownBy(() -> isolated.bucket("bucket"))
                 .isInstanceOf(MetadataUnavailableException.class);
-        assertThatThrownBy(() -> cutOff.find(Given.BUCKET, "a", null))
+        assertThatThrownBy(() -> isolated.find(Given.BUCKET, "a", null))
                 .isInstanceOf(MetadataUnavailableException.class);
-        assertThatThrownBy(() -> cutOff.list(ALL)).isInstanceOf(MetadataUnavailableException.class);
+        assertThatThrownBy(() -> isolated.list(ALL)).isInstanceOf(MetadataUnavailableException.class);
     }
 
     @Test
-    void commandsAreNotForIt() {
+    void staleViewRejectsCommands() {
         assertThatThrownBy(() -> metadata.staleOk().execute(commit(1, "a")))
                 .isInstanceOf(MetadataUnavailableException.class)
                 .hasCauseInstanceOf(UnsupportedOperationException.class);

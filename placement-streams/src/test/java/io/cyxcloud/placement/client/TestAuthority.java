@@ -100,7 +100,7 @@ final class TestAuthority {
     }
 
     static BigInteger serial(TlsFiles files) throws IOException {
-        return TlsSnapshot.read(files).own().getSerialNumber();
+        return TlsSnapshot.read(files).certificate().getSerialNumber();
     }
 
     private JcaX509v3CertificateBuilder builder(X500Principal subject, KeyPair of) {
@@ -124,10 +124,10 @@ final class TestAuthority {
         }
     }
 
-    private static void write(Path file, String what, byte[] der) throws IOException {
+    private static void write(Path file, String label, byte[] der) throws IOException {
         String body = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
         Files.writeString(
-                file, "-----BEGIN " + what + "-----\n" + body + "\n-----END " + what + "-----\n");
+                file, "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n");
     }
 
     private static KeyPair newKeys() {

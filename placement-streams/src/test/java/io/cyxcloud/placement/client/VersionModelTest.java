@@ -15,8 +15,8 @@ import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.CommitPart;
 import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
-import io.cyxcloud.events.object.ObjectCommand.HoldObject;
-import io.cyxcloud.events.object.ObjectCommand.RetainObject;
+import io.cyxcloud.events.object.ObjectCommand.SetObjectLegalHold;
+import io.cyxcloud.events.object.ObjectCommand.SetObjectRetention;
 import io.cyxcloud.events.object.ObjectCommand.StartUpload;
 import io.cyxcloud.events.object.ObjectCommand.TagObject;
 import io.cyxcloud.events.object.ObjectVersion;
@@ -103,7 +103,7 @@ class VersionModelTest {
         final BucketId id = new BucketId(UUID.randomUUID());
         BucketVersioning versioning = BucketVersioning.UNVERSIONED;
         boolean lock;
-        @Nullable DefaultRetention byDefault;
+        @Nullable DefaultRetention defaultRetention;
         final TreeMap<String, List<Version>> keys = new TreeMap<>(Listing::compareUtf8);
 
         Bucket(String name) {
@@ -136,7 +136,7 @@ class VersionModelTest {
     }
 
     @Test
-    void everyReplyVersionAndPageIsAsInTheModel() {
+    void repliesVersionsAndPagesMatchModel() {
         List<Bucket> buckets =
                 List.of(bucket("plain", false), bucket("versioned", false), bucket("lock", true));
         for (int i = 0; i < OPERATIONS; i++) {
@@ -206,14 +206,14 @@ class VersionModelTest {
             return;
         }
         if (bucket.lock && random.nextBoolean()) {
-            bucket.byDefault =
+            bucket.defaultRetention =
                     random.nextBoolean() ? null : new DefaultRetention(LockMode.GOVERNANCE, 1, 0);
             assertThat(
                             metadata.execute(
                                     new SetObjectLock(
                                             command(),
                                             bucket.name,
-                                            bucket.byDefault,
+                                            bucket.defaultRetention,
                                             nowMs,
                                             bucket.id)))
                     .isInstanceOf(BucketDone.class);
@@ -226,14 +226,14 @@ class VersionModelTest {
                         new SetBucketVersioning(command(), bucket.name, wanted, nowMs, bucket.id));
         if (bucket.lock && wanted == BucketVersioning.SUSPENDED) {
             assertThat(((BucketRejected) reply).reason())
-                    .as(where())
+                    .as(seedHint())
                     .isEqualTo(Rejection.INVALID_BUCKET_STATE);
         } else {
-            assertThat(reply).as(where()).isInstanceOf(BucketDone.class);
+            assertThat(reply).as(seedHint()).isInstanceOf(BucketDone.class);
             bucket.versioning = wanted;
         }
         assertThat(metadata.rules(bucket.name).orElseThrow().versioning())
-                .as(where())
+                .as(seedHint())
                 .isEqualTo(bucket.versioning);
     }
 
@@ -284,42 +284,42 @@ class VersionModelTest {
         }
         CommitObject commit = new CommitObject(command(), bucket.id, key, version, condition);
         ObjectReply reply = metadata.execute(commit);
-        Rejection no = violation(bucket.current(key), condition);
-        if (no == null && bucket.writesNull() && isProtected(bucket.nullVersion(key), false)) {
-            no = Rejection.OBJECT_LOCKED;
+        Rejection expectedRejection = violation(bucket.current(key), condition);
+        if (expectedRejection == null && bucket.writesNull() && isProtected(bucket.nullVersion(key), false)) {
+            expectedRejection = Rejection.OBJECT_LOCKED;
         }
-        if (no != null) {
-            rejects(reply, no);
+        if (expectedRejection != null) {
+            assertRejected(reply, expectedRejection);
             return;
         }
-        Version made = new Version(version.id(), bucket.writesNull(), false, version.etag());
-        made.retention =
-                version.retention() != null || bucket.byDefault == null
+        Version created = new Version(version.id(), bucket.writesNull(), false, version.etag());
+        created.retention =
+                version.retention() != null || bucket.defaultRetention == null
                         ? version.retention()
-                        : bucket.byDefault.from(version.modifiedMs());
-        made.hold = version.legalHold();
-        written(bucket, key, made, reply);
-        assertThat(metadata.execute(commit)).as("a retry, %s", where()).isEqualTo(reply);
+                        : bucket.defaultRetention.startingAt(version.modifiedMs());
+        created.hold = version.legalHold();
+        written(bucket, key, created, reply);
+        assertThat(metadata.execute(commit)).as("a retry, %s", seedHint()).isEqualTo(reply);
     }
 
-    private void written(Bucket bucket, String key, Version made, ObjectReply reply) {
+    private void written(Bucket bucket, String key, Version created, ObjectReply reply) {
         ObjectWritten written = (ObjectWritten) reply;
-        assertThat(written.version()).as(where()).isEqualTo(made.id);
-        assertThat(written.etag()).as(where()).isEqualTo(made.etag);
-        made.name = written.name();
-        named(bucket, made);
-        bucket.add(key, made);
+        assertThat(written.version()).as(seedHint()).isEqualTo(created.id);
+        assertThat(written.etag()).as(seedHint()).isEqualTo(created.etag);
+        created.name = written.name();
+        assertVersionName(bucket, created);
+        bucket.add(key, created);
     }
 
-    private void named(Bucket bucket, Version made) {
+    private void assertVersionName(Bucket bucket, Version created) {
         if (bucket.versioning == BucketVersioning.UNVERSIONED) {
-            assertThat(made.name).as(where()).isNull();
-            made.name = new NullVersion();
-        } else if (made.isNull) {
-            assertThat(made.name).as(where()).isEqualTo(new NullVersion());
+            assertThat(created.name).as(seedHint()).isNull();
+            created.name = new NullVersion();
+        } else if (created.isNull) {
+            assertThat(created.name).as(seedHint()).isEqualTo(new NullVersion());
         } else {
-            assertThat(made.name).as(where()).isInstanceOf(ExactVersion.class);
-            assertThat(VersionName.parse(requireNonNull(made.name).text())).isEqualTo(made.name);
+            assertThat(created.name).as(seedHint()).isInstanceOf(ExactVersion.class);
+            assertThat(VersionName.parse(requireNonNull(created.name).text())).isEqualTo(created.name);
         }
     }
 
@@ -343,55 +343,55 @@ class VersionModelTest {
                         nowMs,
                         null);
         ObjectReply reply = metadata.execute(complete);
-        Rejection no = violation(bucket.current(key), condition);
-        if (no == null && bucket.writesNull() && isProtected(bucket.nullVersion(key), false)) {
-            no = Rejection.OBJECT_LOCKED;
+        Rejection expectedRejection = violation(bucket.current(key), condition);
+        if (expectedRejection == null && bucket.writesNull() && isProtected(bucket.nullVersion(key), false)) {
+            expectedRejection = Rejection.OBJECT_LOCKED;
         }
-        if (no != null) {
-            rejects(reply, no);
+        if (expectedRejection != null) {
+            assertRejected(reply, expectedRejection);
             accepted(
                     metadata.execute(
                             new ObjectCommand.AbortUpload(
                                     command(), bucket.id, key, upload, nowMs)));
             return;
         }
-        Version made =
+        Version created =
                 new Version(
                         complete.version(),
                         bucket.writesNull(),
                         false,
                         ((ObjectWritten) reply).etag());
-        made.retention = bucket.byDefault == null ? null : bucket.byDefault.from(nowMs);
-        written(bucket, key, made, reply);
-        assertThat(metadata.execute(complete)).as("a retry, %s", where()).isEqualTo(reply);
+        created.retention = bucket.defaultRetention == null ? null : bucket.defaultRetention.startingAt(nowMs);
+        written(bucket, key, created, reply);
+        assertThat(metadata.execute(complete)).as("a retry, %s", seedHint()).isEqualTo(reply);
     }
 
     private void delete(Bucket bucket, String key, WriteCondition condition) {
         DeleteObject delete = new DeleteObject(command(), bucket.id, key, condition, nowMs);
         ObjectReply reply = metadata.execute(delete);
-        Rejection no = violation(bucket.current(key), condition);
+        Rejection expectedRejection = violation(bucket.current(key), condition);
         boolean versioned = bucket.versioning != BucketVersioning.UNVERSIONED;
-        if (no == null && versioned && bucket.writesNull()) {
-            no = isProtected(bucket.nullVersion(key), false) ? Rejection.OBJECT_LOCKED : null;
+        if (expectedRejection == null && versioned && bucket.writesNull()) {
+            expectedRejection = isProtected(bucket.nullVersion(key), false) ? Rejection.OBJECT_LOCKED : null;
         }
-        if (no != null) {
-            rejects(reply, no);
+        if (expectedRejection != null) {
+            assertRejected(reply, expectedRejection);
             return;
         }
         ObjectAccepted accepted = accepted(reply);
         if (!versioned) {
-            assertThat(accepted).as(where()).isEqualTo(new ObjectAccepted());
+            assertThat(accepted).as(seedHint()).isEqualTo(new ObjectAccepted());
             bucket.of(key).clear();
             return;
         }
-        assertThat(accepted.deleteMarker()).as(where()).isTrue();
+        assertThat(accepted.deleteMarker()).as(seedHint()).isTrue();
         Version marker =
                 new Version(
                         new VersionId(delete.commandId().value()), bucket.writesNull(), true, "");
         marker.name = accepted.name();
-        named(bucket, marker);
+        assertVersionName(bucket, marker);
         bucket.add(key, marker);
-        assertThat(metadata.execute(delete)).as("a retry, %s", where()).isEqualTo(reply);
+        assertThat(metadata.execute(delete)).as("a retry, %s", seedHint()).isEqualTo(reply);
     }
 
     private void deleteVersion(Bucket bucket, String key) {
@@ -402,16 +402,16 @@ class VersionModelTest {
                 new DeleteObject(command(), bucket.id, key, new Always(), nowMs, name, bypass);
         ObjectReply reply = metadata.execute(delete);
         if (isProtected(version, bypass)) {
-            rejects(reply, Rejection.OBJECT_LOCKED);
+            assertRejected(reply, Rejection.OBJECT_LOCKED);
             return;
         }
         ObjectAccepted accepted = accepted(reply);
-        assertThat(accepted.name()).as(where()).isEqualTo(name);
+        assertThat(accepted.name()).as(seedHint()).isEqualTo(name);
         assertThat(accepted.deleteMarker())
-                .as(where())
+                .as(seedHint())
                 .isEqualTo(version != null && version.isMarker);
         bucket.of(key).remove(version);
-        assertThat(accepted(metadata.execute(delete)).name()).as(where()).isEqualTo(name);
+        assertThat(accepted(metadata.execute(delete)).name()).as(seedHint()).isEqualTo(name);
     }
 
     private void tag(Bucket bucket, String key) {
@@ -431,23 +431,23 @@ class VersionModelTest {
         boolean bypass = random.nextBoolean();
         ObjectReply reply =
                 metadata.execute(
-                        new RetainObject(
+                        new SetObjectRetention(
                                 command(), bucket.id, key, target.name(), wanted, bypass, nowMs));
         if (!bucket.lock) {
-            rejects(reply, Rejection.LOCK_NOT_ENABLED);
+            assertRejected(reply, Rejection.LOCK_NOT_ENABLED);
             return;
         }
         Version version = target.version();
         Retention now = version == null ? null : version.retention;
-        boolean refused =
+        boolean rejected =
                 now != null
                         && now.untilMs() > nowMs
                         && !(bypass && now.mode() == LockMode.GOVERNANCE)
                         && (wanted == null
                                 || wanted.mode() != now.mode()
                                 || wanted.untilMs() < now.untilMs());
-        if (refused) {
-            rejects(reply, Rejection.OBJECT_LOCKED);
+        if (rejected) {
+            assertRejected(reply, Rejection.OBJECT_LOCKED);
         } else if (isObject(target, reply)) {
             requireNonNull(version).retention = wanted;
         }
@@ -458,9 +458,9 @@ class VersionModelTest {
         boolean hold = random.nextInt(4) == 0;
         ObjectReply reply =
                 metadata.execute(
-                        new HoldObject(command(), bucket.id, key, target.name(), hold, nowMs));
+                        new SetObjectLegalHold(command(), bucket.id, key, target.name(), hold, nowMs));
         if (!bucket.lock) {
-            rejects(reply, Rejection.LOCK_NOT_ENABLED);
+            assertRejected(reply, Rejection.LOCK_NOT_ENABLED);
         } else if (isObject(target, reply)) {
             requireNonNull(target.version()).hold = hold;
         }
@@ -469,13 +469,13 @@ class VersionModelTest {
     private boolean isObject(Target target, ObjectReply reply) {
         Version version = target.version();
         if (version == null) {
-            rejects(
+            assertRejected(
                     reply,
                     target.name() == null ? Rejection.NO_SUCH_KEY : Rejection.NO_SUCH_VERSION);
             return false;
         }
         if (version.isMarker) {
-            rejects(reply, Rejection.IS_DELETE_MARKER);
+            assertRejected(reply, Rejection.IS_DELETE_MARKER);
             return false;
         }
         accepted(reply);
@@ -513,7 +513,7 @@ class VersionModelTest {
         List<Version> all = bucket.of(key);
         compare(found, all.isEmpty() ? null : all.getFirst());
         assertThat(found.versioned())
-                .as(where())
+                .as(seedHint())
                 .isEqualTo(bucket.versioning != BucketVersioning.UNVERSIONED);
     }
 
@@ -526,20 +526,20 @@ class VersionModelTest {
 
     private void compare(FoundVersion found, @Nullable Version expected) {
         if (expected == null) {
-            assertThat(found.row()).as(where()).isNull();
-            assertThat(found.marker()).as(where()).isNull();
+            assertThat(found.row()).as(seedHint()).isNull();
+            assertThat(found.marker()).as(seedHint()).isNull();
         } else if (expected.isMarker) {
-            assertThat(found.row()).as(where()).isNull();
-            assertThat(requireNonNull(found.marker()).id()).as(where()).isEqualTo(expected.id);
+            assertThat(found.row()).as(seedHint()).isNull();
+            assertThat(requireNonNull(found.marker()).id()).as(seedHint()).isEqualTo(expected.id);
         } else {
             ObjectVersion version = requireNonNull(found.row()).version();
-            assertThat(version.id()).as(where()).isEqualTo(expected.id);
-            assertThat(version.etag()).as(where()).isEqualTo(expected.etag);
-            assertThat(version.tags()).as(where()).isEqualTo(expected.tags);
-            assertThat(version.retention()).as(where()).isEqualTo(expected.retention);
-            assertThat(version.legalHold()).as(where()).isEqualTo(expected.hold);
+            assertThat(version.id()).as(seedHint()).isEqualTo(expected.id);
+            assertThat(version.etag()).as(seedHint()).isEqualTo(expected.etag);
+            assertThat(version.tags()).as(seedHint()).isEqualTo(expected.tags);
+            assertThat(version.retention()).as(seedHint()).isEqualTo(expected.retention);
+            assertThat(version.legalHold()).as(seedHint()).isEqualTo(expected.hold);
             if (version.body() instanceof Inline inline) {
-                assertThat(inline.sealed()).as(where()).isEqualTo(sealed(version.etag()));
+                assertThat(inline.ciphertext()).as(seedHint()).isEqualTo(ciphertextOf(version.etag()));
             }
         }
     }
@@ -563,7 +563,7 @@ class VersionModelTest {
                 expected.add(key + current.etag);
             }
         }
-        assertThat(seen).as(where()).isEqualTo(expected);
+        assertThat(seen).as(seedHint()).isEqualTo(expected);
     }
 
     private void listVersions(Bucket bucket, String prefix, String delimiter, int max) {
@@ -577,14 +577,14 @@ class VersionModelTest {
                     metadata.versions(
                             new VersionsQuery(bucket.id, prefix, delimiter, key, marker, max));
             assertThat(page.entries().size() + page.commonPrefixes().size())
-                    .as(where())
+                    .as(seedHint())
                     .isLessThanOrEqualTo(max);
             TreeMap<String, List<String>> byKey = new TreeMap<>(Listing::compareUtf8);
             for (ListedVersion entry : page.entries()) {
                 size = size.plus(new StoredSize(entry.deleteMarker() ? 0 : 1, entry.sizeBytes()));
                 byKey.computeIfAbsent(entry.key(), _ -> new ArrayList<>())
                         .add(
-                                shown(
+                                describe(
                                         entry.key(),
                                         entry.id(),
                                         entry.nullVersion(),
@@ -597,9 +597,9 @@ class VersionModelTest {
             key = page.nextKeyMarker();
             marker = page.nextVersionMarker();
         } while (page.truncated());
-        assertThat(seen).as(where()).isEqualTo(expected(bucket, prefix, delimiter));
+        assertThat(seen).as(seedHint()).isEqualTo(expected(bucket, prefix, delimiter));
         if (prefix.isEmpty() && delimiter.isEmpty()) {
-            assertThat(metadata.size(List.of(bucket.id))).as(where()).isEqualTo(size);
+            assertThat(metadata.size(List.of(bucket.id))).as(seedHint()).isEqualTo(size);
         }
     }
 
@@ -619,7 +619,7 @@ class VersionModelTest {
             }
             for (Version version : versions) {
                 expected.add(
-                        shown(
+                        describe(
                                 key,
                                 version.id,
                                 version.isNull,
@@ -631,7 +631,7 @@ class VersionModelTest {
         return expected;
     }
 
-    private static String shown(
+    private static String describe(
             String key,
             VersionId id,
             boolean isNull,
@@ -668,18 +668,18 @@ class VersionModelTest {
                 version.body());
     }
 
-    private static Bytes sealed(String etag) {
+    private static Bytes ciphertextOf(String etag) {
         return Bytes.ofHex(etag);
     }
 
     private ObjectAccepted accepted(ObjectReply reply) {
-        assertThat(reply).as(where()).isInstanceOf(ObjectAccepted.class);
+        assertThat(reply).as(seedHint()).isInstanceOf(ObjectAccepted.class);
         return (ObjectAccepted) reply;
     }
 
-    private void rejects(ObjectReply reply, Rejection reason) {
+    private void assertRejected(ObjectReply reply, Rejection reason) {
         assertThat(reply)
-                .as(where())
+                .as(seedHint())
                 .isInstanceOfSatisfying(
                         ObjectRejected.class, r -> assertThat(r.reason()).isEqualTo(reason));
     }
@@ -688,7 +688,7 @@ class VersionModelTest {
         return new CommandId(UUID.randomUUID());
     }
 
-    private String where() {
+    private String seedHint() {
         return "-Dseed=" + seed;
     }
 }

@@ -24,14 +24,14 @@ final class EventAuditTest {
     private static final long LAST_COMMAND = 299;
 
     @Test
-    void lateEventsOfADeposedInstanceAreNoLoss() {
+    void ignoresLateEventsOfFencedInstance() {
         LongStream committed = LongStream.rangeClosed(0, LAST_COMMAND);
 
         assertThat(check(LongStream.concat(committed, LongStream.range(100, 200)))).isEmpty();
     }
 
     @Test
-    void missingEventsOfTheLastCommandAreALoss() {
+    void reportsMissingEventsOfLastCommand() {
         assertThat(check(LongStream.range(0, LAST_COMMAND)).orElseThrow())
                 .contains("lacks the events of the command at offset 299");
     }

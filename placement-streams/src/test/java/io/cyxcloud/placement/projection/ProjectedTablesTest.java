@@ -45,32 +45,32 @@ class ProjectedTablesTest {
     void everyPrefixAndBatchingGivesTheSameTables() throws SQLException {
         List<ConsumerRecord<byte[], byte[]>> records =
                 new RandomLog(random, 1_000).interleaved(random);
-        try (TestSchema inSteps = schema(records)) {
+        try (TestSchema batched = schema(records)) {
             int done = 0;
             Set<String> filled = new HashSet<>(); // Some tables, such as uploads, have rows only at times.
             for (int prefix : new int[] {500, records.size() / 2, records.size()}) {
-                inSteps.fold(records.subList(done, prefix), random, 40);
+                batched.fold(records.subList(done, prefix), random, 40);
                 done = prefix;
-                try (TestSchema atOnce = schema(records)) {
-                    atOnce.fold(records.subList(0, prefix), UnaryOperator.identity());
-                    assertSameRows(inSteps, atOnce);
+                try (TestSchema singleBatch = schema(records)) {
+                    singleBatch.fold(records.subList(0, prefix), UnaryOperator.identity());
+                    assertSameRows(batched, singleBatch);
                 }
-                inSteps.rows()
+                batched.rows()
                         .forEach((table, rows) -> {
                             if (!rows.isEmpty()) {
                                 filled.add(table);
                             }
                         });
             }
-            assertThat(filled).as("-Dseed=%d", seed).isEqualTo(inSteps.rows().keySet());
-            assertThat(inSteps.query("select count(distinct day) || ' ' || max(kind) from usage"))
+            assertThat(filled).as("-Dseed=%d", seed).isEqualTo(batched.rows().keySet());
+            assertThat(batched.query("select count(distinct day) || ' ' || max(kind) from usage"))
                     .as("lines of the first statement that closed the day")
                     .containsExactly("1 tenant");
         }
     }
 
     @Test
-    void theTopicsHaveNoOrderBetweenThem() throws SQLException {
+    void resultIsIndependentOfTopicInterleaving() throws SQLException {
         RandomLog log = new RandomLog(random, 500);
         try (TestSchema one = schema(log.interleaved(random));
                 TestSchema other = schema(log.interleaved(random))) {
@@ -81,33 +81,33 @@ class ProjectedTablesTest {
     }
 
     @Test
-    void aCutBetweenAnyTwoStepsLosesAndDoublesNothing() throws SQLException {
+    void connectionLossAtAnyStepNeitherLosesNorDuplicatesRows() throws SQLException {
         List<ConsumerRecord<byte[], byte[]>> records =
                 new RandomLog(random, 300).interleaved(random);
-        try (TestSchema unharmed = schema(records);
-                TestSchema cut = schema(records)) {
-            unharmed.fold(records, UnaryOperator.identity());
-            int cuts = 0;
+        try (TestSchema reference = schema(records);
+                TestSchema faulty = schema(records)) {
+            reference.fold(records, UnaryOperator.identity());
+            int failures = 0;
             int step = 0;
-            List<ConsumerRecord<byte[], byte[]>> left = records;
-            while (!left.isEmpty()) {
+            List<ConsumerRecord<byte[], byte[]>> remaining = records;
+            while (!remaining.isEmpty()) {
                 int at = step;
                 boolean after = random.nextBoolean();
                 try {
-                    cut.fold(
-                            left.subList(0, Math.min(left.size(), 400)),
-                            connection -> CutConnection.at(at, after, connection));
+                    faulty.fold(
+                            remaining.subList(0, Math.min(remaining.size(), 400)),
+                            connection -> FailingConnection.at(at, after, connection));
                 } catch (SQLException e) {
-                    assertThat(Database.mayPass(e)).as(e.toString()).isTrue();
-                    cuts++;
-                    cut.reconnect();
+                    assertThat(ProjectionDatabase.isTransient(e)).as(e.toString()).isTrue();
+                    failures++;
+                    faulty.reconnect();
                 }
-                int before = left.size();
-                left = cut.left(records);
-                step = left.size() < before ? 0 : step + 1; // Fail each batch at each of its steps.
+                int before = remaining.size();
+                remaining = faulty.unprojected(records);
+                step = remaining.size() < before ? 0 : step + 1; // Fail each batch at each of its steps.
             }
-            assertThat(cuts).isGreaterThan(20);
-            assertSameRows(cut, unharmed);
+            assertThat(failures).isGreaterThan(20);
+            assertSameRows(faulty, reference);
         }
     }
 
@@ -125,7 +125,7 @@ class ProjectedTablesTest {
     }
 
     @Test
-    void objectsAreWhatMetadataLists() throws SQLException {
+    void objectsTableMatchesMetadataListing() throws SQLException {
         RandomLog log = logWithBucket();
         List<ConsumerRecord<byte[], byte[]>> records = log.interleaved(random);
         try (TestSchema tables = schema(records)) {
@@ -140,7 +140,7 @@ class ProjectedTablesTest {
                                             + " from objects order by key, sequence desc"))
                     .as("-Dseed=%d", seed)
                     .containsExactlyElementsOf(
-                            listed.stream().map(ProjectedTablesTest::shown).toList());
+                            listed.stream().map(ProjectedTablesTest::describe).toList());
             assertThat(tables.query("select key || etag from current_objects order by key"))
                     .as("-Dseed=%d", seed)
                     .containsExactlyElementsOf(
@@ -152,7 +152,7 @@ class ProjectedTablesTest {
     }
 
     @Test
-    void aResetBeginsAnew() throws SQLException {
+    void resetRestartsProjection() throws SQLException {
         List<ConsumerRecord<byte[], byte[]>> records =
                 new RandomLog(random, 300).interleaved(random);
         try (TestSchema tables = schema(records)) {
@@ -162,7 +162,7 @@ class ProjectedTablesTest {
                     .allSatisfy((table, rows) -> assertThat(rows).as(table).isEmpty());
             assertThatThrownBy(() -> tables.fold(records.subList(500, 600), random, 100))
                     .as("a projection that was already running")
-                    .isInstanceOf(OvertakenException.class);
+                    .isInstanceOf(PositionConflictException.class);
             tables.reconnect();
             tables.begin(records);
             tables.fold(records, random, 100);
@@ -171,7 +171,7 @@ class ProjectedTablesTest {
     }
 
     @Test
-    void requestsAreForgottenInTime() throws SQLException {
+    void purgesOldAccessLogRows() throws SQLException {
         List<ConsumerRecord<byte[], byte[]>> records =
                 new RandomLog(random, 1_000).interleaved(random);
         try (TestSchema tables = schema(records)) {
@@ -181,8 +181,8 @@ class ProjectedTablesTest {
                             + " * 1000)::bigint from access_log";
             long beforeMs = Long.parseLong(tables.query(middle).getFirst());
             int later = tables.query(since(beforeMs)).size();
-            try (Connection database = Database.connect(tables.config)) {
-                Database.forgetRequests(database, beforeMs);
+            try (Connection database = ProjectionDatabase.connect(tables.config)) {
+                ProjectionDatabase.deleteAccessLogBefore(database, beforeMs);
             }
             assertThat(later).as("-Dseed=%d", seed).isPositive();
             assertThat(tables.query("select request_id from access_log")).hasSize(later);
@@ -204,7 +204,7 @@ class ProjectedTablesTest {
                                 .isEqualTo(expected.get(table)));
     }
 
-    private static String shown(ListedVersion version) {
+    private static String describe(ListedVersion version) {
         return String.join(
                         " ",
                         version.key(),

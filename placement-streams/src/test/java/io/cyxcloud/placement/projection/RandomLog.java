@@ -33,7 +33,7 @@ import io.cyxcloud.events.usage.AccountKind;
 import io.cyxcloud.events.usage.AccountUsage;
 import io.cyxcloud.events.usage.Day;
 import io.cyxcloud.events.usage.UsageEvent.DayClosed;
-import io.cyxcloud.events.usage.UsageEvent.UsageStated;
+import io.cyxcloud.events.usage.UsageEvent.UsageRecorded;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.ChunkId;
@@ -94,22 +94,22 @@ final class RandomLog {
             repair();
         }
         for (int i = 0; i < count / 10; i++) {
-            others(i);
+            miscellaneous(i);
         }
     }
 
     /**
  * Returns all records, randomly interleaved but in order within each partition.
  */
-    List<ConsumerRecord<byte[], byte[]>> interleaved(Random chance) {
-        List<List<ConsumerRecord<byte[], byte[]>>> left = new ArrayList<>();
-        records.values().forEach(partition -> left.add(new ArrayList<>(partition.reversed())));
+    List<ConsumerRecord<byte[], byte[]>> interleaved(Random order) {
+        List<List<ConsumerRecord<byte[], byte[]>>> remaining = new ArrayList<>();
+        records.values().forEach(partition -> remaining.add(new ArrayList<>(partition.reversed())));
         List<ConsumerRecord<byte[], byte[]>> all = new ArrayList<>();
-        while (!left.isEmpty()) {
-            int which = chance.nextInt(left.size());
-            all.add(left.get(which).removeLast());
-            if (left.get(which).isEmpty()) {
-                left.remove(which);
+        while (!remaining.isEmpty()) {
+            int index = order.nextInt(remaining.size());
+            all.add(remaining.get(index).removeLast());
+            if (remaining.get(index).isEmpty()) {
+                remaining.remove(index);
             }
         }
         return all;
@@ -206,7 +206,7 @@ final class RandomLog {
         }
     }
 
-    private void others(int number) {
+    private void miscellaneous(int number) {
         BucketId bucket = new BucketId(Given.id(random.nextInt(9)));
         switch (random.nextInt(11)) {
             case 0 ->
@@ -237,8 +237,8 @@ final class RandomLog {
             case 6 -> add(Topics.CLUSTER_MAP, 0, map(number));
             case 7 -> {
                 AccountUsage usage = new AccountUsage(AccountKind.TENANT, "me", number, 2, 3);
-                add(Topics.USAGE_EVENTS, 0, new UsageStated(Given.command(0), DAY, usage));
-                add(Topics.USAGE_EVENTS, 0, new UsageStated(Given.command(1), DAY, usage));
+                add(Topics.USAGE_EVENTS, 0, new UsageRecorded(Given.command(0), DAY, usage));
+                add(Topics.USAGE_EVENTS, 0, new UsageRecorded(Given.command(1), DAY, usage));
             }
             case 8 ->
                     add(
@@ -321,7 +321,7 @@ final class RandomLog {
         List<ConsumerRecord<byte[], byte[]>> to =
                 records.computeIfAbsent(
                         new TopicPartition(topic.name(), partition), _ -> new ArrayList<>());
-        byte[] value = AvroCodec.ofEvents(topic.valueType()).encode(event);
+        byte[] value = AvroCodec.forEvents(topic.valueType()).encode(event);
         to.add(
                 new ConsumerRecord<>(
                         topic.name(),

@@ -1,7 +1,7 @@
 package io.cyxcloud.placement.projection;
 
-import io.cyxcloud.placement.projection.Positions.Position;
-import io.cyxcloud.placement.projection.Positions.Step;
+import io.cyxcloud.placement.projection.ProjectionPositions.Position;
+import io.cyxcloud.placement.projection.ProjectionPositions.OffsetAdvance;
 import io.cyxcloud.placement.projection.core.Table;
 import io.cyxcloud.placement.projection.core.Tables;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
@@ -28,7 +28,7 @@ final class TestSchema implements AutoCloseable {
     private static int count;
 
     final ProjectionConfig config;
-    private final Batch.Folder folder = new Batch.Folder(_ -> RandomLog.PARTITIONS);
+    private final ProjectionBatch.RecordFolder recordFolder = new ProjectionBatch.RecordFolder(_ -> RandomLog.PARTITIONS);
     private Connection database;
 
     TestSchema(EmbeddedPostgres postgres) throws SQLException {
@@ -37,13 +37,13 @@ final class TestSchema implements AutoCloseable {
         this.config =
                 new ProjectionConfig(url + "&currentSchema=" + schema, "", "", Duration.ofDays(3));
         try (Connection any =
-                        Database.connect(new ProjectionConfig(url, "", "", Duration.ofDays(3)));
+                        ProjectionDatabase.connect(new ProjectionConfig(url, "", "", Duration.ofDays(3)));
                 Statement statement = any.createStatement()) {
             statement.execute("create schema " + schema);
             any.commit();
         }
-        Database.migrate(config);
-        this.database = Database.connect(config);
+        ProjectionDatabase.migrate(config);
+        this.database = ProjectionDatabase.connect(config);
     }
 
     /** Folds all records in batches of random sizes. */
@@ -62,25 +62,25 @@ final class TestSchema implements AutoCloseable {
  */
     void fold(List<ConsumerRecord<byte[], byte[]>> records, UnaryOperator<Connection> faults)
             throws SQLException {
-        Map<TopicPartition, Step> steps = new HashMap<>();
+        Map<TopicPartition, OffsetAdvance> steps = new HashMap<>();
         for (ConsumerRecord<byte[], byte[]> record : records) {
             TopicPartition partition = new TopicPartition(record.topic(), record.partition());
-            Step before = steps.get(partition);
+            OffsetAdvance before = steps.get(partition);
             steps.put(
                     partition,
-                    new Step(
+                    new OffsetAdvance(
                             before == null ? record.offset() : before.from(),
                             record.offset() + 1,
                             record.timestamp()));
         }
-        new Batch(folder.fold(records), steps).write(faults.apply(database));
+        new ProjectionBatch(recordFolder.fold(records), steps).write(faults.apply(database));
     }
 
     /**
  * Registers every partition of the records at offset 0.
  */
     void begin(List<ConsumerRecord<byte[], byte[]>> records) throws SQLException {
-        Positions.add(
+        ProjectionPositions.add(
                 database,
                 records.stream()
                         .map(record -> new TopicPartition(record.topic(), record.partition()))
@@ -92,19 +92,19 @@ final class TestSchema implements AutoCloseable {
     /**
  * Returns the records at or after the offsets stored in the database.
  */
-    List<ConsumerRecord<byte[], byte[]>> left(List<ConsumerRecord<byte[], byte[]>> records)
+    List<ConsumerRecord<byte[], byte[]>> unprojected(List<ConsumerRecord<byte[], byte[]>> records)
             throws SQLException {
-        Map<TopicPartition, Position> positions = Positions.read(database);
+        Map<TopicPartition, Position> positions = ProjectionPositions.read(database);
         database.commit();
-        List<ConsumerRecord<byte[], byte[]>> left = new ArrayList<>();
+        List<ConsumerRecord<byte[], byte[]>> remaining = new ArrayList<>();
         for (ConsumerRecord<byte[], byte[]> record : records) {
             var partition = new TopicPartition(record.topic(), record.partition());
             Position position = positions.get(partition);
             if (position == null || record.offset() >= position.nextOffset()) {
-                left.add(record);
+                remaining.add(record);
             }
         }
-        return left;
+        return remaining;
     }
 
     /**
@@ -112,7 +112,7 @@ final class TestSchema implements AutoCloseable {
  */
     void reconnect() throws SQLException {
         database.close();
-        database = Database.connect(config);
+        database = ProjectionDatabase.connect(config);
     }
 
     /**

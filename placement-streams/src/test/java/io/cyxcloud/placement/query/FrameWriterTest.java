@@ -30,30 +30,30 @@ class FrameWriterTest {
  */
     private List<Integer> next() throws InterruptedException {
         List<Integer> numbers = new ArrayList<>();
-        new QueryFrames(1, (head, _) -> numbers.add(head.number()))
+        new QueryFrames(1, (header, _) -> numbers.add(header.correlationId()))
                 .add(Objects.requireNonNull(written.poll(10, TimeUnit.SECONDS)));
         return numbers;
     }
 
     @Test
-    void theAnswersOfABurstGoTogetherAlsoWhenItFails() throws InterruptedException {
+    void writesResponsesOfBatchTogetherEvenIfItThrows() throws InterruptedException {
         List<Integer> numbers = IntStream.range(0, 1_000).boxed().toList();
-        Runnable answering =
+        Runnable respond =
                 () -> {
-                    numbers.forEach(number -> writer.answerTo(number).accept(new byte[1]));
+                    numbers.forEach(number -> writer.responderFor(number).accept(new byte[1]));
                     throw new IllegalStateException("in the end");
                 };
 
-        assertThatThrownBy(() -> Burst.run(answering)).hasMessage("in the end");
+        assertThatThrownBy(() -> WakeupBatch.run(respond)).hasMessage("in the end");
 
         assertThat(next()).isEqualTo(numbers);
     }
 
     @Test
-    void answersDoNotWaitForOneThatNeverComes() throws InterruptedException {
-        var _ = writer.answerTo(0);
+    void responsesDoNotWaitForStalledQuery() throws InterruptedException {
+        var _ = writer.responderFor(0);
         for (int number = 1; number <= 3; number++) {
-            writer.answerTo(number).accept(new byte[1]);
+            writer.responderFor(number).accept(new byte[1]);
             assertThat(next()).containsExactly(number);
         }
     }

@@ -16,10 +16,10 @@ class QueryFramesTest {
 
     private final List<String> seen = new ArrayList<>();
     private final QueryFrames frames =
-            new QueryFrames(BYTES_MAX, (head, avro) -> seen.add(head + " " + Buffer.buffer(avro)));
+            new QueryFrames(BYTES_MAX, (header, avro) -> seen.add(header + " " + Buffer.buffer(avro)));
 
     @Test
-    void framesComeOutAsTheyWentInHoweverTheyAreCut() {
+    void framesRoundTripUnderAnyFragmentation() {
         long seed = Long.getLong("seed", System.nanoTime());
         System.out.println("QueryFramesTest seed: " + seed);
         Random random = new Random(seed);
@@ -27,16 +27,16 @@ class QueryFramesTest {
         List<String> sent = new ArrayList<>();
         for (int i = 0; i < 500; i++) {
             String text = "x".repeat(random.nextInt(BYTES_MAX + 1));
-            QueryFrames.Head head =
-                    new QueryFrames.Head(
+            QueryFrames.FrameHeader header =
+                    new QueryFrames.FrameHeader(
                             i,
                             random.nextBoolean(),
                             random.nextInt(100_000),
                             random.nextBoolean()
                                     ? null
                                     : new TraceContext("%032x".formatted(i), "%016x".formatted(i)));
-            all.appendBuffer(QueryFrames.frame(head, text.getBytes(UTF_8)));
-            sent.add(head + " " + text);
+            all.appendBuffer(QueryFrames.frame(header, text.getBytes(UTF_8)));
+            sent.add(header + " " + text);
         }
         int at = 0;
         while (at < all.length()) {
@@ -48,7 +48,7 @@ class QueryFramesTest {
     }
 
     @Test
-    void whatIsNoFrameIsRefusedBeforeItIsTakenIn() {
+    void rejectsInvalidLengthBeforeBuffering() {
         for (int length :
                 new int[] {
                     -1, 0, 7, 8 + BYTES_MAX + TraceContext.TEXT_CHARS + 1, Integer.MAX_VALUE

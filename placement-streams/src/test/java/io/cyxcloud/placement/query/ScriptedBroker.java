@@ -33,7 +33,7 @@ final class ScriptedBroker implements AutoCloseable {
     /**
  * Transforms each response frame before it is sent.
  */
-    volatile UnaryOperator<byte[]> wire = frame -> frame;
+    volatile UnaryOperator<byte[]> responseFilter = frame -> frame;
 
     final AtomicInteger requestCount = new AtomicInteger();
     private final ServerSocket server;
@@ -53,8 +53,8 @@ final class ScriptedBroker implements AutoCloseable {
         return new Node(id, server.getInetAddress().getHostAddress(), server.getLocalPort());
     }
 
-    void fallSilent() {
-        wire = _ -> new byte[0];
+    void stopResponding() {
+        responseFilter = _ -> new byte[0];
     }
 
     @Override
@@ -69,7 +69,7 @@ final class ScriptedBroker implements AutoCloseable {
                 while (true) {
                     byte[] frame = respond(ByteBuffer.wrap(in.readNBytes(in.readInt())));
                     requestCount.incrementAndGet();
-                    client.getOutputStream().write(wire.apply(frame));
+                    client.getOutputStream().write(responseFilter.apply(frame));
                 }
             } catch (IOException e) {
                 // The client disconnected and may reconnect.
@@ -85,21 +85,21 @@ final class ScriptedBroker implements AutoCloseable {
                         .topics()) {
             var ofTopic =
                     new ListOffsetsResponseData.ListOffsetsTopicResponse().setName(topic.name());
-            for (var one : topic.partitions()) {
+            for (var requested : topic.partitions()) {
                 ofTopic.partitions()
                         .add(
                                 new ListOffsetsPartitionResponse()
-                                        .setPartitionIndex(one.partitionIndex())
+                                        .setPartitionIndex(requested.partitionIndex())
                                         .setErrorCode(error.code())
                                         .setLeaderEpoch(leaderEpoch)
-                                        .setOffset(end + one.partitionIndex()));
+                                        .setOffset(end + requested.partitionIndex()));
             }
             response.topics().add(ofTopic);
         }
-        var head = header.toResponseHeader();
+        var responseHeader = header.toResponseHeader();
         ByteBuffer body =
                 RequestUtils.serialize(
-                        head.data(), head.headerVersion(), response, header.apiVersion());
+                        responseHeader.data(), responseHeader.headerVersion(), response, header.apiVersion());
         return ByteBuffer.allocate(Integer.BYTES + body.remaining())
                 .putInt(body.remaining())
                 .put(body)

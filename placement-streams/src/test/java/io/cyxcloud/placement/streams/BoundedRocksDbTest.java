@@ -14,19 +14,19 @@ import org.rocksdb.RocksDBException;
 class BoundedRocksDbTest {
     private static final long BUDGET_BYTES = 100L << 20;
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     private RocksDB open(String store) throws RocksDBException {
         BoundedRocksDb setter = new BoundedRocksDb();
         try (Options options = new Options()) {
             options.setCreateIfMissing(true).setTableFormatConfig(new BlockBasedTableConfig());
             setter.setConfig(store, options, Map.of(BoundedRocksDb.BUDGET_CONFIG, BUDGET_BYTES));
-            return RocksDB.open(options, folder.resolve(store).toString());
+            return RocksDB.open(options, directory.resolve(store).toString());
         }
     }
 
     @Test
-    void allStoresShareTheBudgetThatIsConfigured() throws RocksDBException {
+    void allStoresShareConfiguredBudget() throws RocksDBException {
         try (RocksDB one = open("one");
                 RocksDB other = open("other")) {
             assertThat(other.getLongProperty("rocksdb.block-cache-capacity"))

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.bucket.BucketEvent;
-import io.cyxcloud.events.query.MetadataAnswer.BucketsAnswer;
+import io.cyxcloud.events.query.MetadataResponse.BucketsResponse;
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.placement.core.object.Given;
@@ -81,7 +81,7 @@ class BucketIndexTest {
                                 name.startsWith(query.prefix())
                                         && name.compareTo(query.after()) > 0)
                         .toList();
-        BucketsAnswer page = tables.buckets(query);
+        BucketsResponse page = tables.buckets(query);
         assertThat(page.rows().stream().map(BucketRow::name).toList())
                 .as("%s", query)
                 .isEqualTo(matching.stream().limit(query.countMax()).toList());

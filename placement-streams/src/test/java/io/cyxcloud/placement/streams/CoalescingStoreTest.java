@@ -30,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 class CoalescingStoreTest {
     private static final int KEYS = 20;
 
-    private final MapStore below = new MapStore();
-    private final CoalescingStore store = new CoalescingStore(below);
+    private final MapStore delegate = new MapStore();
+    private final CoalescingStore store = new CoalescingStore(delegate);
 
     private static byte[] bytes(int number) {
         return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
@@ -52,7 +52,7 @@ class CoalescingStoreTest {
     }
 
     @Test
-    void itReadsAsAPlainStoreAndIsOneAfterEachCommit() {
+    void behavesLikePlainStoreAndFlushesOnCommit() {
         long seed = Long.getLong("seed", System.nanoTime());
         String hint = "-Dseed=" + seed;
         System.out.println("CoalescingStoreTest " + hint);
@@ -82,13 +82,13 @@ class CoalescingStoreTest {
                 var begun = store.all();
                 store.flushCache();
                 assertThat(rows(begun)).as(hint).isEqualTo(rows(model.all()));
-                assertThat(below.dump()).as(hint).isEqualTo(model.dump());
+                assertThat(delegate.dump()).as(hint).isEqualTo(model.dump());
             }
         }
     }
 
     @Test
-    void readersNeverGetWhatWasOverwrittenBeforeTheyBegan() {
+    void concurrentReadersNeverSeeStaleValues() {
         AtomicInteger written = new AtomicInteger();
         store.put(key(0), bytes(0));
         var writing =
@@ -112,16 +112,16 @@ class CoalescingStoreTest {
     }
 
     @Test
-    void noMoreIsHeldBackThanItsLimit() {
+    void flushesWhenBufferExceedsLimit() {
         for (int i = 0; i < 2; i++) {
             store.put(key(i), bytes(0));
             store.put(key(i), new byte[CoalescingStore.BYTES_MAX / 2]);
         }
-        assertThat(below.get(key(0))).hasSize(CoalescingStore.BYTES_MAX / 2);
+        assertThat(delegate.get(key(0))).hasSize(CoalescingStore.BYTES_MAX / 2);
     }
 
     @Test
-    void nothingOfATransactionThatWasGivenUpIsWrittenInALaterOne() {
+    void discardsBufferedValuesOfAbortedTransaction() {
         store.put(key(0), bytes(1));
         store.put(key(0), bytes(2));
 

@@ -6,14 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.events.chunk.ChunkEvent;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkComplete;
 import io.cyxcloud.events.chunk.ChunkEvent.QuorumSatisfied;
-import io.cyxcloud.events.chunk.ChunkEvent.ShardsLeaving;
+import io.cyxcloud.events.chunk.ChunkEvent.ShardsDraining;
 import io.cyxcloud.events.node.MembershipCommand.DrainNode;
-import io.cyxcloud.events.node.MembershipCommand.NoteHoldings;
+import io.cyxcloud.events.node.MembershipCommand.ReportDrainProgress;
 import io.cyxcloud.events.node.NodeEvent;
 import io.cyxcloud.events.node.NodeEvent.NodeDraining;
 import io.cyxcloud.events.node.NodeEvent.NodeJoined;
 import io.cyxcloud.events.node.NodeEvent.NodeOffline;
-import io.cyxcloud.events.node.NodeEvent.OrderAnswered;
+import io.cyxcloud.events.node.NodeEvent.AdminCommandDecided;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.NodeId;
@@ -37,7 +37,7 @@ class DrainTopologyTest {
 
     @BeforeEach
     void start() {
-        topology = new PipedTopology(stateDir, LastTold.NOTHING);
+        topology = new PipedTopology(stateDir, EmittedOffsets.NONE);
     }
 
     @AfterEach
@@ -53,50 +53,50 @@ class DrainTopologyTest {
                 new DrainNode(Given.command(command), node, List.of(), 0));
     }
 
-    private List<NoteHoldings> counts() {
+    private List<ReportDrainProgress> counts() {
         return topology.read(Topics.MEMBERSHIP_COMMANDS).stream()
-                .map(NoteHoldings.class::cast)
+                .map(ReportDrainProgress.class::cast)
                 .toList();
     }
 
     @Test
-    void aNodeIsOfflineWhenItsShardsAreElsewhere() {
-        topology.pass(2, IntStream.range(0, NODES));
+    void nodeGoesOfflineOnceItsShardsAreMoved() {
+        topology.advanceSeconds(2, IntStream.range(0, NODES));
         topology.placeAndStore();
         drain(1);
-        topology.pass(10, IntStream.range(0, NODES));
+        topology.advanceSeconds(10, IntStream.range(0, NODES));
 
         assertThat(topology.read(Topics.NODE_EVENTS))
                 .filteredOn(event -> !(event instanceof NodeJoined))
-                .hasExactlyElementsOfTypes(NodeDraining.class, OrderAnswered.class);
+                .hasExactlyElementsOfTypes(NodeDraining.class, AdminCommandDecided.class);
         assertThat(counts())
                 .isNotEmpty()
                 .allMatch(count -> count.shardCount() == 1 && count.bytes() == 100);
-        List<ChunkEvent> words = topology.read(Topics.CHUNK_EVENTS);
-        assertThat(words)
+        List<ChunkEvent> chunkEvents = topology.read(Topics.CHUNK_EVENTS);
+        assertThat(chunkEvents)
                 .hasExactlyElementsOfTypes(
-                        QuorumSatisfied.class, ChunkComplete.class, ShardsLeaving.class);
-        assertThat(((ShardsLeaving) words.getLast()).leaving()).containsExactly(0);
+                        QuorumSatisfied.class, ChunkComplete.class, ShardsDraining.class);
+        assertThat(((ShardsDraining) chunkEvents.getLast()).draining()).containsExactly(0);
         assertThat(
                         topology.served()
                                 .chunk(0)
                                 .chunks(CHUNK.stream(), 0, 1)
                                 .getFirst()
                                 .health()
-                                .leaving())
+                                .draining())
                 .containsExactly(0);
 
         topology.stored(0, 6);
-        topology.pass(60, IntStream.range(0, NODES));
+        topology.advanceSeconds(60, IntStream.range(0, NODES));
         assertThat(topology.read(Topics.CHUNK_EVENTS))
                 .singleElement()
                 .isInstanceOfSatisfying(
-                        ShardsLeaving.class, said -> assertThat(said.leaving()).isEmpty());
+                        ShardsDraining.class, leaving -> assertThat(leaving.draining()).isEmpty());
         assertThat(topology.read(Topics.NODE_EVENTS))
                 .singleElement()
                 .isInstanceOf(NodeOffline.class);
 
-        topology.pass(15, IntStream.range(1, NODES));
+        topology.advanceSeconds(15, IntStream.range(1, NODES));
         assertThat(topology.read(Topics.NODE_EVENTS)).as("powered off").isEmpty();
         assertThat(topology.read(Topics.CHUNK_EVENTS)).as("powered off").isEmpty();
         assertThat(
@@ -105,13 +105,13 @@ class DrainTopologyTest {
                                 .chunks(CHUNK.stream(), 0, 1)
                                 .getFirst()
                                 .health()
-                                .leftCount())
+                                .availableCount())
                 .isEqualTo(6);
     }
 
     @Test
-    void anOrderIsAnsweredAgainWhenItComesAgainAndNotDecidedAgain() {
-        topology.pass(2, IntStream.range(0, 7));
+    void retriedAdminCommandGetsSameResponseWithoutNewDecision() {
+        topology.advanceSeconds(2, IntStream.range(0, 7));
         drain(1);
         drain(1);
         topology.pipe(
@@ -125,10 +125,10 @@ class DrainTopologyTest {
         assertThat(events)
                 .hasExactlyElementsOfTypes(
                         NodeDraining.class,
-                        OrderAnswered.class,
-                        OrderAnswered.class,
-                        OrderAnswered.class);
-        assertThat(((OrderAnswered) events.get(2)).refusal()).isEmpty();
-        assertThat(((OrderAnswered) events.get(3)).refusal()).contains("no node n9");
+                        AdminCommandDecided.class,
+                        AdminCommandDecided.class,
+                        AdminCommandDecided.class);
+        assertThat(((AdminCommandDecided) events.get(2)).rejection()).isEmpty();
+        assertThat(((AdminCommandDecided) events.get(3)).rejection()).contains("no node n9");
     }
 }

@@ -37,12 +37,12 @@ final class EntityModel {
     /**
  * Returns a text description of each entity of a kind.
  */
-    List<String> said(EntityKind kind) {
+    List<String> describe(EntityKind kind) {
         return of(kind).entrySet().stream().map(e -> e.getKey() + e.getValue()).toList();
     }
 
     /**
- * Describes a row in the format of {@link #said}.
+ * Describes a row in the format of {@link #describe}.
  */
     static String text(EntityRow row) {
         Set<String> facts = new TreeSet<>();
@@ -54,17 +54,17 @@ final class EntityModel {
         return row.entity().name() + facts;
     }
 
-    boolean apply(IdentityCommand.OfEntity command, Set<String> users) {
+    boolean apply(IdentityCommand.ForEntity command, Set<String> users) {
         Entity entity = command.entity();
         boolean isUser = entity.kind() == EntityKind.USER;
-        boolean there =
+        boolean present =
                 isUser
                         ? users.contains(entity.name())
                         : of(entity.kind()).containsKey(entity.name());
         if (command instanceof CreateEntity) {
             return !isUser && of(entity.kind()).putIfAbsent(entity.name(), new TreeSet<>()) == null;
         }
-        if (!there) {
+        if (!present) {
             return false;
         }
         Set<String> own = of(entity.kind()).computeIfAbsent(entity.name(), _ -> new TreeSet<>());
@@ -114,8 +114,8 @@ final class EntityModel {
         return own.add(start + document.length());
     }
 
-    private static boolean set(Set<String> own, String fact, boolean there) {
-        return there ? own.add(fact) || own.contains(fact) : own.remove(fact);
+    private static boolean set(Set<String> own, String fact, boolean present) {
+        return present ? own.add(fact) || own.contains(fact) : own.remove(fact);
     }
 
     private Map<String, Set<String>> of(EntityKind kind) {

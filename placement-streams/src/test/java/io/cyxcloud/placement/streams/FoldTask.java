@@ -25,22 +25,22 @@ import org.apache.kafka.streams.state.KeyValueStore;
 final class FoldTask {
     final List<TopicLog<?>> logs;
     final int[] read;
-    private final Path folder;
+    private final Path directory;
     private final int partition;
-    private final Supplier<Processor<byte[], byte[], OutKey, byte[]>> kind;
+    private final Supplier<Processor<byte[], byte[], SinkKey, byte[]>> processorSupplier;
     private final KeyValueStore<Bytes, byte[]> store;
-    private Processor<byte[], byte[], OutKey, byte[]> processor;
-    private MockProcessorContext<OutKey, byte[]> context;
+    private Processor<byte[], byte[], SinkKey, byte[]> processor;
+    private MockProcessorContext<SinkKey, byte[]> context;
 
     @SuppressWarnings("NullAway.Init") // start() initializes the remaining fields.
     FoldTask(
-            Path folder,
-            Supplier<Processor<byte[], byte[], OutKey, byte[]>> kind,
+            Path directory,
+            Supplier<Processor<byte[], byte[], SinkKey, byte[]>> processorSupplier,
             String storeName,
             int partition,
             List<TopicLog<?>> logs) {
-        this.folder = folder;
-        this.kind = kind;
+        this.directory = directory;
+        this.processorSupplier = processorSupplier;
         this.partition = partition;
         this.logs = logs;
         this.read = new int[logs.size()];
@@ -49,10 +49,10 @@ final class FoldTask {
     }
 
     private void start() {
-        processor = kind.get();
+        processor = processorSupplier.get();
         context =
                 new MockProcessorContext<>(
-                        new Properties(), new TaskId(0, partition), folder.toFile());
+                        new Properties(), new TaskId(0, partition), directory.toFile());
         context.addStateStore(store);
         context.setCurrentSystemTimeMs(1);
         processor.init(context);
@@ -66,20 +66,20 @@ final class FoldTask {
         start();
     }
 
-    void clock(long nowMs) {
+    void setClock(long nowMs) {
         context.setCurrentSystemTimeMs(nowMs);
     }
 
     /**
  * Processes the next record of a log. Returns false if there is none.
  */
-    boolean turn(int which) {
-        TopicLog<?> log = logs.get(which);
-        if (read[which] == log.entries.size()) {
+    boolean processNext(int logIndex) {
+        TopicLog<?> log = logs.get(logIndex);
+        if (read[logIndex] == log.entries.size()) {
             return false;
         }
-        TopicLog.Entry entry = log.entries.get(read[which]);
-        context.setRecordMetadata(log.topic.name(), log.partition, read[which]++);
+        TopicLog.Entry entry = log.entries.get(read[logIndex]);
+        context.setRecordMetadata(log.topic.name(), log.partition, read[logIndex]++);
         processor.process(
                 new Record<>(
                         new byte[16],
@@ -96,7 +96,7 @@ final class FoldTask {
         for (int log = 0; log < logs.size(); log++) {
             boolean more = true;
             while (more) {
-                more = turn(log);
+                more = processNext(log);
             }
         }
     }
@@ -120,7 +120,7 @@ final class FoldTask {
  * Returns the records forwarded to a sink, and discards all forwarded records.
  */
     <T> List<T> take(String sink, Topic<T> topic) {
-        AvroCodec<T> codec = AvroCodec.ofEvents(topic.valueType());
+        AvroCodec<T> codec = AvroCodec.forEvents(topic.valueType());
         List<T> out =
                 context.forwarded().stream()
                         .filter(f -> f.childName().orElseThrow().equals(sink))

@@ -12,14 +12,14 @@ import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.chunk.StreamEvent.NodesDown;
-import io.cyxcloud.events.chunk.StreamEvent.ObjectsFolded;
+import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
 import io.cyxcloud.events.node.NodeCommand;
 import io.cyxcloud.events.node.NodeCommand.DeleteShards;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
-import io.cyxcloud.events.object.ObjectCommand.NoteTime;
+import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition.Always;
@@ -80,12 +80,12 @@ class GarbageModelTest {
  * Suppresses the many alarms that this test logs.
  */
     @BeforeAll
-    static void quiet() {
+    static void muteLogging() {
         log().setLevel(Level.OFF);
     }
 
     @AfterAll
-    static void loud() {
+    static void restoreLogging() {
         log().setLevel(null);
     }
 
@@ -93,14 +93,14 @@ class GarbageModelTest {
         return (Logger) LoggerFactory.getLogger(GarbageModelTest.class.getPackageName());
     }
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private long seed;
     private Random random = new Random();
 
     /**
  * The state implied by the logs, whether or not they have been folded yet.
  */
-    private static final class Truth {
+    private static final class Model {
         final Map<String, StreamId> current = new HashMap<>();
         final Map<StreamId, Long> releasedMs = new HashMap<>();
         final Set<StreamId> committed = new HashSet<>();
@@ -126,7 +126,7 @@ class GarbageModelTest {
             }
         }
 
-        void mayGo(StreamId stream, long nowMs, String hint) {
+        void assertDeletable(StreamId stream, long nowMs, String hint) {
             assertThat(current.values()).as(hint + ": live").doesNotContain(stream);
             if (committed.contains(stream) && !trimmed.contains(stream)) {
                 assertThat(nowMs)
@@ -140,7 +140,7 @@ class GarbageModelTest {
     private record Write(StreamId stream, long leaseEndMs, String key, long commitAtMs) {}
 
     @Test
-    void nothingNeededIsDeletedAndNothingElseIsKept() {
+    void deletesAllGarbageAndNoReferencedStream() {
         seed = Long.getLong("seed", System.nanoTime());
         for (int round = 0; round < ROUNDS; round++) {
             random = new Random(seed + round);
@@ -156,7 +156,7 @@ class GarbageModelTest {
             commands.add(log);
             objects.add(
                     new FoldTask(
-                            folder,
+                            directory,
                             () -> new ObjectProcessor(new ServedPartitions(), FOLDS),
                             PlacementTopology.OBJECT_STORE,
                             p,
@@ -167,7 +167,7 @@ class GarbageModelTest {
         TopicLog<StreamEvent> streams = new TopicLog<>(Topics.STREAM_EVENTS, 0);
         List<TopicLog<?>> inputs = List.of(placements, shards, streams);
         FoldTask chunks = chunkTask(inputs);
-        Truth truth = new Truth();
+        Model truth = new Model();
         List<Write> open = new ArrayList<>();
         List<ShardEvent> late = new ArrayList<>();
         long nowMs = 1_000_000;
@@ -178,7 +178,7 @@ class GarbageModelTest {
             boolean ending = step >= STEPS;
             nowMs += ending ? 2_000 : random.nextInt(400);
             if (!ending && random.nextInt(3) == 0) {
-                open.add(begin(++number, nowMs, placements, shards, late));
+                open.add(beginWrite(++number, nowMs, placements, shards, late));
             }
             for (Write write : List.copyOf(open)) {
                 if (write.commitAtMs() <= nowMs) {
@@ -209,7 +209,7 @@ class GarbageModelTest {
             }
             if (ending || random.nextInt(6) == 0) {
                 for (TopicLog<ObjectCommand> log : commands) {
-                    log.append(new NoteTime(Given.command(step)), nowMs);
+                    log.append(new IdleTick(Given.command(step)), nowMs);
                 }
             }
             if (ending ? step == STEPS : random.nextInt(40) == 0) {
@@ -224,15 +224,15 @@ class GarbageModelTest {
             for (int p = 0; p < OBJECT_PARTITIONS; p++) {
                 down[p] = !ending && random.nextInt(200) == 0 ? 250 : down[p] - 1;
                 for (int i = 0; (ending || down[p] < 0) && i < 4; i++) {
-                    var _ = objects.get(p).turn(0);
+                    var _ = objects.get(p).processNext(0);
                 }
                 objects.get(p)
                         .take(PlacementTopology.STREAM_EVENT_SINK, Topics.STREAM_EVENTS)
                         .forEach(event -> streams.append(event, at));
             }
-            chunks.clock(nowMs);
+            chunks.setClock(nowMs);
             for (int i = 0; i < 12; i++) {
-                var _ = chunks.turn(random.nextInt(3));
+                var _ = chunks.processNext(random.nextInt(3));
             }
             if (ending) {
                 chunks.drain();
@@ -240,7 +240,7 @@ class GarbageModelTest {
             if (ending || random.nextInt(4) == 0) {
                 chunks.punctuate(nowMs);
             }
-            obey(chunks, truth, shards, nowMs, ending ? 0 : 4, hint);
+            executeDeletes(chunks, truth, shards, nowMs, ending ? 0 : 4, hint);
         }
         String hint = "-Dseed=" + seed + " round " + round;
         chunks.drain();
@@ -252,12 +252,12 @@ class GarbageModelTest {
         assertThat(rows.keySet().stream().filter(k -> k.charAt(0) == 'c').count())
                 .as(hint)
                 .isEqualTo(live.size());
-        assertThat(again(inputs, nowMs)).as(hint).isEqualTo(rows);
+        assertThat(replayInAnotherOrder(inputs, nowMs)).as(hint).isEqualTo(rows);
     }
 
     private FoldTask chunkTask(List<TopicLog<?>> inputs) {
         return new FoldTask(
-                folder,
+                directory,
                 () -> new ChunkProcessor(new ServedPartitions(), FOLDS),
                 PlacementTopology.CHUNK_STORE,
                 0,
@@ -268,7 +268,7 @@ class GarbageModelTest {
         return RecordKeys.partition(RecordKeys.ofObject(Given.BUCKET, key), OBJECT_PARTITIONS);
     }
 
-    private Write begin(
+    private Write beginWrite(
             int number,
             long nowMs,
             TopicLog<PlacementEvent> placements,
@@ -314,7 +314,7 @@ class GarbageModelTest {
     }
 
     private static void commit(
-            Write write, long nowMs, List<TopicLog<ObjectCommand>> commands, Truth truth) {
+            Write write, long nowMs, List<TopicLog<ObjectCommand>> commands, Model truth) {
         StreamManifest stream =
                 new StreamManifest(
                         write.stream(), 5, 1, 5, Given.stream(1, 5).key(), 5, write.leaseEndMs());
@@ -346,19 +346,19 @@ class GarbageModelTest {
     /**
  * Simulates nodes that either execute a delete command or never receive it.
  */
-    private void obey(
+    private void executeDeletes(
             FoldTask chunks,
-            Truth truth,
+            Model truth,
             TopicLog<ShardEvent> shards,
             long nowMs,
-            int lostOneOf,
+            int dropOneIn,
             String hint) {
         for (NodeCommand command :
                 chunks.take(PlacementTopology.NODE_COMMAND_SINK, Topics.NODE_COMMANDS)) {
             DeleteShards delete = (DeleteShards) command;
-            boolean lost = lostOneOf > 0 && random.nextInt(lostOneOf) == 0;
+            boolean lost = dropOneIn > 0 && random.nextInt(dropOneIn) == 0;
             for (ShardId shard : delete.shards()) {
-                truth.mayGo(shard.chunk().stream(), nowMs, hint);
+                truth.assertDeletable(shard.chunk().stream(), nowMs, hint);
                 if (!lost) {
                     shards.append(new ShardDeleted(shard, delete.node(), nowMs), nowMs);
                 }
@@ -369,7 +369,7 @@ class GarbageModelTest {
     /**
  * Folds another interleaving of the same topics into a fresh store and returns its rows.
  */
-    private Map<String, String> again(List<TopicLog<?>> inputs, long endMs) {
+    private Map<String, String> replayInAnotherOrder(List<TopicLog<?>> inputs, long endMs) {
         TopicLog<ShardEvent> shards = new TopicLog<>(Topics.SHARD_EVENTS, 0);
         shards.copy(inputs.get(1));
         TopicLog<StreamEvent> streams = new TopicLog<>(Topics.STREAM_EVENTS, 0);
@@ -377,18 +377,18 @@ class GarbageModelTest {
         FoldTask chunks = chunkTask(List.of(inputs.getFirst(), shards, streams));
         long nowMs = endMs;
         for (int step = 0; step < ENDING_STEPS; step++) {
-            chunks.clock(nowMs);
+            chunks.setClock(nowMs);
             for (int i = 0; i < 60; i++) {
-                var _ = chunks.turn(random.nextInt(3));
+                var _ = chunks.processNext(random.nextInt(3));
             }
             if (step > ENDING_STEPS / 3) {
                 chunks.drain();
             }
             chunks.punctuate(nowMs);
-            obey(chunks, new Truth(), shards, nowMs, 0, "again");
+            executeDeletes(chunks, new Model(), shards, nowMs, 0, "again");
             nowMs += 2_000;
             for (int p = 0; p < OBJECT_PARTITIONS; p++) {
-                streams.append(new ObjectsFolded(p, OBJECT_PARTITIONS, nowMs), nowMs);
+                streams.append(new ObjectWatermark(p, OBJECT_PARTITIONS, nowMs), nowMs);
             }
         }
         chunks.drain();

@@ -58,7 +58,7 @@ class GuardedProcessorTest {
     }
 
     @Test
-    void readingTheSameLogAgainIsNoLoss() {
+    void rereadingTheSameLogIsNotReportedAsLoss() {
         append(13);
         task.read[0] = 0;
         task.drain();

@@ -39,7 +39,7 @@ class HistoryTablesTest {
     }
 
     @Test
-    void whatWasCurrentForNoTimeIsNotKept() {
+    void dropsVersionOverwrittenAtTheSameTimestamp() {
         apply(100, inline(1, "a"));
         apply(100, inline(2, "a"));
         assertThat(versionAt("a", 100)).isEqualTo(2);
@@ -47,7 +47,7 @@ class HistoryTablesTest {
     }
 
     @Test
-    void ofWhatIsErasedNothingIsLeftButThatItWas() {
+    void erasureLeavesOnlyItsTimestamp() {
         apply(100, inline(1, "a"));
         apply(110, inline(5, "ab"));
         apply(200, inline(2, "a"));
@@ -71,7 +71,7 @@ class HistoryTablesTest {
  * Each key has 100 versions, but the listing needs only one read and one seek per key.
  */
     @Test
-    void aListingAsOfReadsLittleOfAKeysHistory() {
+    void pointInTimeListingSkipsMostHistoryRows() {
         for (int i = 0; i < 1_000; i++) {
             apply(100 + i, inline(i + 1, "k" + i % 10));
         }
@@ -85,7 +85,7 @@ class HistoryTablesTest {
  * All keys were written after the requested time, so every page is empty but advances the cursor.
  */
     @Test
-    void aListingAsOfLooksAtFewRowsAtATime() {
+    void pointInTimeListingScansBoundedRowsPerPage() {
         int rowsMax = 10;
         for (int i = 100; i < 200; i++) {
             apply(500, inline(i, "k" + i));
@@ -97,14 +97,14 @@ class HistoryTablesTest {
             var page = limited.objectsAsOf(new ListQuery(Given.BUCKET, "", "", after, 1_000), 400);
             assertThat(store.rowsRead() - before).isLessThanOrEqualTo(2 * rowsMax + 2);
             assertThat(page.items()).isEmpty();
-            assertThat(page.more()).isEqualTo(i < 199);
-            after = page.after();
+            assertThat(page.truncated()).isEqualTo(i < 199);
+            after = page.continuationKey();
             assertThat(after).isEqualTo(i < 199 ? "k" + i : "");
         }
     }
 
     @Test
-    void historyIsForgottenBehindTheHorizonAndNotBefore() {
+    void purgesOnlyHistoryOlderThanTheCutoff() {
         for (int i = 1; i <= 100; i++) {
             apply(i, inline(i, "a"));
         }
@@ -121,7 +121,7 @@ class HistoryTablesTest {
  * A new partition owner must find the rows that are due for purging.
  */
     @Test
-    void purgingGoesOnAfterARestart() {
+    void purgeResumesAfterRestart() {
         apply(1, inline(1, "a"));
         apply(2, inline(2, "a"));
         HistoryTables restarted = new HistoryTables(new Rows(store));
@@ -135,16 +135,16 @@ class HistoryTablesTest {
  * History purged under a short window does not reappear when the window is extended.
  */
     @Test
-    void sinceWhenHistoryIsWholeIsKnownWhateverTheHorizonIsNow() {
+    void tracksStartOfCompleteHistoryIndependentlyOfTheWindow() {
         HistoryTables history = tables.versions().history();
-        assertThat(history.wholeFromMs()).isZero();
+        assertThat(history.completeFromMs()).isZero();
         for (int i = 1; i <= 100; i++) {
             apply(i, inline(i, "a"));
         }
         history.purge(2, HistoryTables.PURGED_PER_COMMAND_MAX);
-        assertThat(history.wholeFromMs()).as("nothing was due").isZero();
+        assertThat(history.completeFromMs()).as("nothing was due").isZero();
         history.purge(20, HistoryTables.PURGED_PER_COMMAND_MAX);
-        assertThat(new HistoryTables(new Rows(store)).wholeFromMs()).isEqualTo(20);
+        assertThat(new HistoryTables(new Rows(store)).completeFromMs()).isEqualTo(20);
         rows().putPosition(0, 100, 100);
         assertThat(view(1_000).history()).isEqualTo(new PartitionHistory(100, 20));
         assertThat(view(10).history()).isEqualTo(new PartitionHistory(100, 90));
@@ -155,15 +155,15 @@ class HistoryTablesTest {
  * A reader that misses a purged row can then detect that its timestamp is before the cutoff.
  */
     @Test
-    void beforeWhenIsForgottenIsWrittenBeforeARowGoes() {
+    void writesCutoffBeforeDeletingRows() {
         for (int i = 1; i <= 10; i++) {
             apply(i, inline(i, "a"));
         }
         HistoryTables history = tables.versions().history();
-        List<Long> wholeFromMs = new ArrayList<>();
-        store.beforeDelete(() -> wholeFromMs.add(history.wholeFromMs()));
+        List<Long> completeFromMs = new ArrayList<>();
+        store.beforeDelete(() -> completeFromMs.add(history.completeFromMs()));
         history.purge(8, HistoryTables.PURGED_PER_COMMAND_MAX);
-        assertThat(wholeFromMs).isNotEmpty().containsOnly(8L);
+        assertThat(completeFromMs).isNotEmpty().containsOnly(8L);
     }
 
     private Rows rows() {
@@ -202,6 +202,6 @@ class HistoryTablesTest {
                 command,
                 before,
                 ObjectFold.apply(before, ObjectDecider.decide(before, command, timeMs).events()),
-                new CommandMoment(timeMs, timeMs));
+                new CommandTimestamp(timeMs, timeMs));
     }
 }

@@ -12,7 +12,7 @@ import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.ConfirmTime;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
-import io.cyxcloud.events.object.ObjectCommand.NoteTime;
+import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition.Always;
@@ -52,17 +52,17 @@ final class HistoryTrimTest {
     private long nowMs = 1_000_000_000_000L;
     private long commandCount;
 
-    HistoryTrimTest(@TempDir Path folder) {
+    HistoryTrimTest(@TempDir Path directory) {
         objects =
                 new FoldTask(
-                        folder,
+                        directory,
                         () -> new ObjectProcessor(served, FOLDS),
                         PlacementTopology.OBJECT_STORE,
                         0,
                         List.of(commands));
         chunks =
                 new FoldTask(
-                        folder,
+                        directory,
                         () -> new ChunkProcessor(served, FOLDS),
                         PlacementTopology.CHUNK_STORE,
                         0,
@@ -117,7 +117,7 @@ final class HistoryTrimTest {
     }
 
     @Test
-    void aRewindCannotRestoreAVersionFromTrimmedHistory() {
+    void pointInTimeRestoreRejectsVersionFromTrimmedHistory() {
         put("key", 1);
         put("other", 2);
         long thenMs = nowMs;
@@ -151,7 +151,7 @@ final class HistoryTrimTest {
         long writtenMs = nowMs;
         place(1); // placements are folded ahead of the commands
         place(2); // never committed
-        commands.append(new NoteTime(Given.command(++commandCount)), writtenMs + 365 * dayMs);
+        commands.append(new IdleTick(Given.command(++commandCount)), writtenMs + 365 * dayMs);
         nowMs = writtenMs + 30 * dayMs;
         assertThat(deleted()).as("while the wrong time is in the future").isEmpty();
         nowMs = writtenMs + 400 * dayMs;
@@ -234,7 +234,7 @@ final class HistoryTrimTest {
         objects.drain();
         objects.take(PlacementTopology.STREAM_EVENT_SINK, Topics.STREAM_EVENTS)
                 .forEach(event -> streams.append(event, nowMs));
-        chunks.clock(nowMs);
+        chunks.setClock(nowMs);
         chunks.drain();
     }
 

@@ -73,12 +73,12 @@ class IdentityModelTest {
                                 == null;
                 case DeleteUser c -> {
                     UserRow user = users.get(c.name());
-                    boolean may =
+                    boolean allowed =
                             user != null && user.keys().isEmpty() && entities.isBare(c.name());
-                    if (may) {
+                    if (allowed) {
                         users.remove(c.name());
                     }
-                    yield may;
+                    yield allowed;
                 }
                 case SetUserQuota c -> {
                     UserRow user = users.get(c.name());
@@ -100,7 +100,7 @@ class IdentityModelTest {
                     yield true;
                 }
                 case SetAccessKeyStatus c -> {
-                    boolean may = has(c.accessKey());
+                    boolean allowed = has(c.accessKey());
                     for (UserRow user : List.copyOf(users.values())) {
                         put(
                                 user,
@@ -114,10 +114,10 @@ class IdentityModelTest {
                                                         : k)
                                         .toList());
                     }
-                    yield may;
+                    yield allowed;
                 }
                 case DeleteAccessKey c -> {
-                    boolean may = has(c.accessKey());
+                    boolean allowed = has(c.accessKey());
                     for (UserRow user : List.copyOf(users.values())) {
                         put(
                                 user,
@@ -125,9 +125,9 @@ class IdentityModelTest {
                                         .filter(k -> !k.accessKey().equals(c.accessKey()))
                                         .toList());
                     }
-                    yield may;
+                    yield allowed;
                 }
-                case IdentityCommand.OfEntity about -> entities.apply(about, users.keySet());
+                case IdentityCommand.ForEntity about -> entities.apply(about, users.keySet());
             };
         }
 
@@ -157,25 +157,25 @@ class IdentityModelTest {
     private IdentityReply execute(IdentityCommand command) {
         Decision<IdentityEvent, IdentityReply> decision =
                 switch (command) {
-                    case IdentityCommand.OfUser about ->
+                    case IdentityCommand.ForUser about ->
                             IdentityDecider.decide(tables.load(about), about);
-                    case IdentityCommand.OfEntity about ->
+                    case IdentityCommand.ForEntity about ->
                             EntityDecider.decide(tables.load(about), about);
                 };
         decision.events().forEach(tables::store);
-        tables.remember(offset++, command.commandId(), decision.reply());
+        tables.recordDecision(offset++, command.commandId(), decision.reply());
         return decision.reply();
     }
 
     @Test
-    void theTablesDoWhatTheModelDoesAndRetriesDoNothing() {
+    void tablesMatchModelAndRetriesAreIdempotent() {
         for (int i = 0; i < COMMANDS; i++) {
             if (!sent.isEmpty() && random.nextInt(8) == 0) {
                 int back = 1 + random.nextInt(Math.min(sent.size(), 400));
-                IdentityCommand again = sent.get(sent.size() - back);
-                assertThat(execute(again))
-                        .as("-Dseed=%d, retry of %s", seed, again)
-                        .isEqualTo(replies.get(again.commandId()));
+                IdentityCommand retry = sent.get(sent.size() - back);
+                assertThat(execute(retry))
+                        .as("-Dseed=%d, retry of %s", seed, retry)
+                        .isEqualTo(replies.get(retry.commandId()));
             } else {
                 IdentityCommand command = commands.command(i);
                 IdentityReply reply = execute(command);
@@ -189,12 +189,12 @@ class IdentityModelTest {
                 assertThat(tables.users())
                         .as("-Dseed=%d", seed)
                         .containsExactlyElementsOf(model.users.values());
-                holdersAreThoseOfTheUsers();
+                assertAccessKeyIndexMatchesUsers();
                 for (EntityKind kind : EntityKind.values()) {
                     assertThat(tables.entities(new Entity(kind, ""), Integer.MAX_VALUE))
                             .as("-Dseed=%d", seed)
                             .extracting(EntityModel::text)
-                            .isEqualTo(model.entities.said(kind));
+                            .isEqualTo(model.entities.describe(kind));
                 }
             }
         }
@@ -208,10 +208,10 @@ class IdentityModelTest {
         }
         assertThat(rows('l')).hasSize(IdentityTables.DECIDED_OFFSETS_MAX + 1);
         assertThat(rows('z')).hasSize(IdentityTables.DECIDED_OFFSETS_MAX + 1);
-        assertThat(tables.decided(Given.command(1))).isNull();
+        assertThat(tables.findReply(Given.command(1))).isNull();
     }
 
-    private void holdersAreThoseOfTheUsers() {
+    private void assertAccessKeyIndexMatchesUsers() {
         Set<Bytes> expected = new HashSet<>();
         tables.users()
                 .forEach(user ->

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
-import io.cyxcloud.events.object.ObjectCommand.NoteTime;
+import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.core.chunk.GarbageLimits;
@@ -66,7 +66,7 @@ class LostTailModelTest {
         FoldTask objects = objectFold();
         List<StreamEvent> events = derive(objects);
         int last = events.size() - 1;
-        while (!(events.get(last) instanceof StreamEvent.OfStream)) {
+        while (!(events.get(last) instanceof StreamEvent.ForStream)) {
             last--;
         }
         publish(events.subList(0, random.nextInt(last + 1)));
@@ -75,7 +75,7 @@ class LostTailModelTest {
     }
 
     @RepeatedTest(ROUNDS)
-    void eventsThatAnImportRepeatsAreNoLoss() {
+    void eventsDuplicatedByImportAreNotReportedAsLoss() {
         overwrite(1 + random.nextInt(10));
         FoldTask objects = objectFold();
         publish(derive(objects));
@@ -86,7 +86,7 @@ class LostTailModelTest {
         FoldTask chunks = chunkFold();
         Map<String, String> before = chunks.rows("f");
 
-        passTheHorizon(objects);
+        advancePastHistoryWindow(objects);
         chunks.drain();
 
         assertThat(served.evidence().finding()).isEmpty();
@@ -102,7 +102,7 @@ class LostTailModelTest {
         }
 
         overwrite(random.nextInt(30)); // reuses the lost offsets, and may pass them
-        passTheHorizon(objects);
+        advancePastHistoryWindow(objects);
         chunks.drain();
 
         assertThat(served.evidence().finding().orElseThrow()).contains("cyx.stream-events");
@@ -124,9 +124,9 @@ class LostTailModelTest {
         }
     }
 
-    private void passTheHorizon(FoldTask objects) {
+    private void advancePastHistoryWindow(FoldTask objects) {
         for (long endMs = nowMs + 2 * GARBAGE.horizonMs(); nowMs < endMs; nowMs += 10_000) {
-            commands.append(new NoteTime(Given.command(nextId++)), nowMs);
+            commands.append(new IdleTick(Given.command(nextId++)), nowMs);
         }
         publish(derive(objects));
     }

@@ -12,9 +12,9 @@ import io.cyxcloud.events.chunk.ChunkEvent.ChunkLost;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkReleased;
 import io.cyxcloud.events.chunk.ChunkEvent.QuorumMissing;
 import io.cyxcloud.events.chunk.ChunkEvent.QuorumSatisfied;
-import io.cyxcloud.events.chunk.ChunkEvent.ShardsLeaving;
+import io.cyxcloud.events.chunk.ChunkEvent.ShardsDraining;
 import io.cyxcloud.events.chunk.ChunkLocation;
-import io.cyxcloud.events.chunk.ChunkSurvey;
+import io.cyxcloud.events.chunk.ChunkLayout;
 import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardRedirected;
@@ -25,7 +25,7 @@ import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.chunk.StreamEvent;
 import io.cyxcloud.events.chunk.StreamEvent.NodesDown;
-import io.cyxcloud.events.chunk.StreamEvent.ObjectsFolded;
+import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReferenced;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReleased;
 import io.cyxcloud.events.topic.Topics;
@@ -66,7 +66,7 @@ class NodeFailureModelTest {
     private static final int NODES = 9;
     private static final int ROUNDS = 2;
     private static final int STEPS = 1_500;
-    private static final int QUIET_EVERY = 100;
+    private static final int CHECK_INTERVAL_STEPS = 100;
     private static final int CHUNKS_MAX = 3;
 
     /**
@@ -95,12 +95,12 @@ class NodeFailureModelTest {
  * Suppresses the many alarms logged for chunks without a quorum.
  */
     @BeforeAll
-    static void quiet() {
+    static void muteLogging() {
         log().setLevel(Level.OFF);
     }
 
     @AfterAll
-    static void loud() {
+    static void restoreLogging() {
         log().setLevel(null);
     }
 
@@ -108,16 +108,16 @@ class NodeFailureModelTest {
         return (Logger) LoggerFactory.getLogger(NodeFailureModelTest.class.getPackageName());
     }
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private Random random = new Random();
     private TopicLog<PlacementEvent> placements = new TopicLog<>(Topics.PLACEMENTS, 0);
     private TopicLog<ShardEvent> shards = new TopicLog<>(Topics.SHARD_EVENTS, 0);
     private TopicLog<StreamEvent> streams = new TopicLog<>(Topics.STREAM_EVENTS, 0);
     private Map<ChunkId, Chunk> model = new HashMap<>();
     private final List<ChunkId> ids = new ArrayList<>();
-    private final Map<ChunkId, List<ChunkEvent>> told = new HashMap<>();
+    private final Map<ChunkId, List<ChunkEvent>> emitted = new HashMap<>();
     private Set<NodeId> down = Set.of();
-    private Set<NodeId> leaving = Set.of();
+    private Set<NodeId> draining = Set.of();
     private ServedPartitions served = new ServedPartitions();
     private long nowMs;
 
@@ -146,19 +146,19 @@ class NodeFailureModelTest {
             return seen;
         }
 
-        boolean hadTime(long nowMs) {
+        boolean isPastQuorumDeadline(long nowMs) {
             return placedMs + LIMITS.checkAfterMs() <= nowMs;
         }
 
-        Set<Integer> left(Set<NodeId> down) {
-            Set<Integer> left = new TreeSet<>();
-            stored.stream().filter(s -> !down.contains(s.node())).forEach(s -> left.add(s.index()));
-            return left;
+        Set<Integer> available(Set<NodeId> down) {
+            Set<Integer> available = new TreeSet<>();
+            stored.stream().filter(s -> !down.contains(s.node())).forEach(s -> available.add(s.index()));
+            return available;
         }
 
         Set<Integer> missing(Set<NodeId> down, long nowMs) {
             Set<Integer> missing = new TreeSet<>();
-            if (hadTime(nowMs)) {
+            if (isPastQuorumDeadline(nowMs)) {
                 IntStream.range(0, SCHEME.totalShards()).forEach(missing::add);
                 missing.removeAll(seen());
             }
@@ -167,36 +167,36 @@ class NodeFailureModelTest {
             assigned.stream()
                     .filter(s -> down.contains(s.node()))
                     .forEach(s -> missing.add(s.index()));
-            missing.removeAll(left(down));
+            missing.removeAll(available(down));
             return missing;
         }
 
         /**
  * Returns the shards that are available only on draining nodes.
  */
-        List<Integer> leaving(Set<NodeId> down, Set<NodeId> leaving) {
-            Set<NodeId> away = new HashSet<>(down);
-            away.addAll(leaving);
-            Set<Integer> onThoseOnly = new TreeSet<>(left(down));
-            onThoseOnly.removeAll(left(away));
-            return List.copyOf(onThoseOnly);
+        List<Integer> draining(Set<NodeId> down, Set<NodeId> draining) {
+            Set<NodeId> excluded = new HashSet<>(down);
+            excluded.addAll(draining);
+            Set<Integer> onlyOnDraining = new TreeSet<>(available(down));
+            onlyOnDraining.removeAll(available(excluded));
+            return List.copyOf(onlyOnDraining);
         }
 
         /**
  * Returns the expected latest health events, or an empty list if none is due.
  */
-        List<ChunkEvent> word(ChunkId id, Set<NodeId> down, long nowMs) {
-            int left = left(down).size();
+        List<ChunkEvent> expectedEvents(ChunkId id, Set<NodeId> down, long nowMs) {
+            int available = available(down).size();
             List<Integer> missing = List.copyOf(missing(down, nowMs));
-            if (storedMax < SCHEME.writeQuorum() && !hadTime(nowMs)) {
+            if (storedMax < SCHEME.writeQuorum() && !isPastQuorumDeadline(nowMs)) {
                 return List.of();
             }
-            if (left == SCHEME.totalShards()) {
+            if (available == SCHEME.totalShards()) {
                 return List.of(new ChunkComplete(id));
             }
-            ChunkDegraded degraded = new ChunkDegraded(id, missing, left);
-            return left < SCHEME.readQuorum()
-                    ? List.of(degraded, new ChunkLost(id, left))
+            ChunkDegraded degraded = new ChunkDegraded(id, missing, available);
+            return available < SCHEME.readQuorum()
+                    ? List.of(degraded, new ChunkLost(id, available))
                     : List.of(degraded);
         }
     }
@@ -204,7 +204,7 @@ class NodeFailureModelTest {
     private record ShardAt(int index, NodeId node) {}
 
     @Test
-    void theLastWordOnEachChunkIsTrue() {
+    void latestEventOfEachChunkMatchesModel() {
         long seed = Long.getLong("seed", System.nanoTime());
         for (int round = 0; round < ROUNDS; round++) {
             random = new Random(seed + round);
@@ -218,35 +218,35 @@ class NodeFailureModelTest {
         streams = new TopicLog<>(Topics.STREAM_EVENTS, 0);
         model = new HashMap<>();
         ids.clear();
-        told.clear();
+        emitted.clear();
         down = Set.of();
-        leaving = Set.of();
+        draining = Set.of();
         nowMs = 1_000_000;
         served = new ServedPartitions();
         FoldTask task = task(served);
         for (int step = 1; step <= STEPS; step++) {
             nowMs += STEP_MS;
-            happen(step);
-            if (random.nextInt(20) == 0 || step % QUIET_EVERY == 0) {
-                streams.append(new ObjectsFolded(0, 1, nowMs), nowMs);
+            applyRandomAction(step);
+            if (random.nextInt(20) == 0 || step % CHECK_INTERVAL_STEPS == 0) {
+                streams.append(new ObjectWatermark(0, 1, nowMs), nowMs);
             }
             for (int i = 0; i < 3; i++) {
-                var _ = task.turn(random.nextInt(3));
+                var _ = task.processNext(random.nextInt(3));
             }
             if (random.nextInt(10) == 0) {
                 task.punctuate(nowMs);
             }
             if (random.nextInt(60) == 0) {
-                hear(task, hint);
+                collectEvents(task, hint);
                 task.restart();
             }
-            if (step % QUIET_EVERY == 0) {
+            if (step % CHECK_INTERVAL_STEPS == 0) {
                 settle(task);
-                hear(task, hint + " step " + step);
+                collectEvents(task, hint + " step " + step);
                 check(hint + " step " + step);
-                FoldTask again = task(new ServedPartitions());
-                settle(again);
-                assertThat(again.rows("ctqgh").equals(task.rows("ctqgh")))
+                FoldTask replay = task(new ServedPartitions());
+                settle(replay);
+                assertThat(replay.rows("ctqgh").equals(task.rows("ctqgh")))
                         .as(hint + " step " + step)
                         .isTrue();
             }
@@ -255,7 +255,7 @@ class NodeFailureModelTest {
 
     private FoldTask task(ServedPartitions here) {
         return new FoldTask(
-                folder,
+                directory,
                 () ->
                         new ChunkProcessor(
                                 here,
@@ -277,11 +277,11 @@ class NodeFailureModelTest {
         assertThat(task.rows("w")).isEmpty();
     }
 
-    private void hear(FoldTask task, String hint) {
-        for (ChunkEvent whole :
+    private void collectEvents(FoldTask task, String hint) {
+        for (ChunkEvent original :
                 task.take(PlacementTopology.CHUNK_EVENT_SINK, Topics.CHUNK_EVENTS)) {
-            ChunkEvent event = plain(whole);
-            List<ChunkEvent> before = told.computeIfAbsent(event.chunk(), _ -> new ArrayList<>());
+            ChunkEvent event = withoutLayout(original);
+            List<ChunkEvent> before = emitted.computeIfAbsent(event.chunk(), _ -> new ArrayList<>());
             boolean alarm = event instanceof QuorumMissing; // may repeat if the placement arrived after the first alarm
             assertThat(alarm || before.isEmpty() || !before.getLast().equals(event))
                     .as("%s: %s twice", hint, event)
@@ -293,15 +293,15 @@ class NodeFailureModelTest {
     /**
  * Strips the chunk layout, whose holders differ from event to event.
  */
-    private static ChunkEvent plain(ChunkEvent event) {
+    private static ChunkEvent withoutLayout(ChunkEvent event) {
         return switch (event) {
-            case ChunkDegraded degraded -> degraded.withoutSurvey();
-            case ShardsLeaving said ->
-                    new ShardsLeaving(
-                            said.chunk(),
-                            said.leaving(),
-                            said.leftCount(),
-                            new ChunkSurvey("", SCHEME, 0, List.of()));
+            case ChunkDegraded degraded -> degraded.withoutLayout();
+            case ShardsDraining drainEvent ->
+                    new ShardsDraining(
+                            drainEvent.chunk(),
+                            drainEvent.draining(),
+                            drainEvent.availableCount(),
+                            new ChunkLayout("", SCHEME, 0, List.of()));
             case ChunkComplete _,
                     ChunkLost _,
                     QuorumSatisfied _,
@@ -313,35 +313,35 @@ class NodeFailureModelTest {
 
     private void check(String hint) {
         model.forEach((id, chunk) -> {
-            List<ChunkEvent> all = told.getOrDefault(id, List.of());
-            List<ChunkEvent> last = lastWord(all);
+            List<ChunkEvent> all = emitted.getOrDefault(id, List.of());
+            List<ChunkEvent> last = latestHealthEvents(all);
             if (chunk.released) {
                 assertThat(all.stream().filter(ChunkReleased.class::isInstance))
                         .as(hint)
                         .hasSizeLessThanOrEqualTo(1);
                 return;
             }
-            List<ChunkEvent> truth = chunk.word(id, down, nowMs);
-            boolean onItsWay =
-                    truth.size() == 1
-                            && truth.getFirst() instanceof ChunkDegraded degraded
+            List<ChunkEvent> expected = chunk.expectedEvents(id, down, nowMs);
+            boolean writesInFlight =
+                    expected.size() == 1
+                            && expected.getFirst() instanceof ChunkDegraded degraded
                             && degraded.missing().isEmpty();
-            if (onItsWay) { // Emitted at most once, and in-flight shards are not counted.
+            if (writesInFlight) { // Emitted at most once, and in-flight shards are not counted.
                 assertThat(last.isEmpty() || isNothingMissing(last)).as(hint).isTrue();
             } else {
-                assertThat(last).as(hint).isEqualTo(truth);
-                assertThat(lastLeaving(all))
+                assertThat(last).as(hint).isEqualTo(expected);
+                assertThat(latestDrainingShards(all))
                         .as(hint)
-                        .isEqualTo(truth.isEmpty() ? List.of() : chunk.leaving(down, leaving));
+                        .isEqualTo(expected.isEmpty() ? List.of() : chunk.draining(down, draining));
             }
             List<ChunkLocation> locations = served.chunk(0).chunks(id.stream(), id.index(), 1);
             if (!locations.isEmpty()) {
-                assertThat(locations.getFirst().health().leaving())
+                assertThat(locations.getFirst().health().draining())
                         .as(hint)
-                        .isEqualTo(chunk.leaving(down, leaving));
-                assertThat(locations.getFirst().health().leftCount())
+                        .isEqualTo(chunk.draining(down, draining));
+                assertThat(locations.getFirst().health().availableCount())
                         .as(hint)
-                        .isEqualTo(chunk.left(down).size());
+                        .isEqualTo(chunk.available(down).size());
             }
         });
     }
@@ -353,7 +353,7 @@ class NodeFailureModelTest {
     /**
  * Returns the events that define a consumer's current view of the chunk's health.
  */
-    private static List<ChunkEvent> lastWord(List<ChunkEvent> all) {
+    private static List<ChunkEvent> latestHealthEvents(List<ChunkEvent> all) {
         List<ChunkEvent> last = new ArrayList<>();
         for (ChunkEvent event : all) {
             switch (event) {
@@ -362,7 +362,7 @@ class NodeFailureModelTest {
                     last.add(event);
                 }
                 case ChunkLost _ -> last.add(event);
-                case QuorumSatisfied _, QuorumMissing _, ChunkReleased _, ShardsLeaving _ -> {}
+                case QuorumSatisfied _, QuorumMissing _, ChunkReleased _, ShardsDraining _ -> {}
             }
         }
         return last;
@@ -371,12 +371,12 @@ class NodeFailureModelTest {
     /**
  * Returns the shards that a consumer currently expects to move.
  */
-    private static List<Integer> lastLeaving(List<ChunkEvent> all) {
+    private static List<Integer> latestDrainingShards(List<ChunkEvent> all) {
         List<Integer> last = List.of();
         for (ChunkEvent event : all) {
             last =
                     switch (event) {
-                        case ShardsLeaving said -> said.leaving();
+                        case ShardsDraining drainEvent -> drainEvent.draining();
                         case ChunkComplete _, ChunkDegraded _ -> List.of();
                         case ChunkLost _, QuorumSatisfied _, QuorumMissing _, ChunkReleased _ ->
                                 last;
@@ -385,14 +385,14 @@ class NodeFailureModelTest {
         return last;
     }
 
-    private void happen(int step) {
+    private void applyRandomAction(int step) {
         switch (random.nextInt(20)) {
             case 0, 1 -> place(step);
             case 2 -> redirect();
             case 3, 4 -> lose();
             case 5 -> changeNodes(step);
             case 6 -> release(step);
-            case 7 -> repeatOldWord();
+            case 7 -> redeliverOldNodesDown();
             default -> {
                 for (int i = 0; i < 4; i++) {
                     store();
@@ -511,22 +511,22 @@ class NodeFailureModelTest {
             }
         }
         down = Set.copyOf(now);
-        Set<NodeId> emptied = new TreeSet<>(leaving);
+        Set<NodeId> nextDraining = new TreeSet<>(draining);
         NodeId other = node(random.nextInt(NODES));
-        if (!emptied.remove(other)) {
-            emptied.add(other);
+        if (!nextDraining.remove(other)) {
+            nextDraining.add(other);
         }
-        leaving = Set.copyOf(emptied);
-        streams.append(new NodesDown(step, List.copyOf(now), nowMs, List.copyOf(emptied)), nowMs);
+        draining = Set.copyOf(nextDraining);
+        streams.append(new NodesDown(step, List.copyOf(now), nowMs, List.copyOf(nextDraining)), nowMs);
     }
 
-    private void repeatOldWord() {
-        List<TopicLog.Entry> words =
+    private void redeliverOldNodesDown() {
+        List<TopicLog.Entry> nodesDownEvents =
                 streams.entries.stream()
                         .filter(e -> streams.codec.decode(e.value()) instanceof NodesDown)
                         .toList();
-        if (!words.isEmpty()) {
-            streams.entries.add(words.get(random.nextInt(words.size())));
+        if (!nodesDownEvents.isEmpty()) {
+            streams.entries.add(nodesDownEvents.get(random.nextInt(nodesDownEvents.size())));
         }
     }
 

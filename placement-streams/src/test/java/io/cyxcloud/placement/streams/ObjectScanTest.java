@@ -13,7 +13,7 @@ import io.cyxcloud.events.query.ListQuery;
 import io.cyxcloud.events.query.ListedVersion;
 import io.cyxcloud.events.query.VersionsQuery;
 import io.cyxcloud.events.value.VersionName;
-import io.cyxcloud.placement.core.listing.Pages;
+import io.cyxcloud.placement.core.listing.ListingPages;
 import io.cyxcloud.placement.core.object.Given;
 import io.cyxcloud.placement.core.object.ObjectDecider;
 import io.cyxcloud.placement.core.object.ObjectFold;
@@ -73,7 +73,7 @@ class ObjectScanTest {
     }
 
     @Test
-    void aPageOfVersionsReadsWhatItGives() {
+    void versionListingReadsRowsInProportionToPageSize() {
         long before = store.rowsRead();
         VersionsQuery query = new VersionsQuery(Given.BUCKET, "", "", key(3), null, 10);
         assertThat(scan.versions(query).items()).hasSize(10);
@@ -81,7 +81,7 @@ class ObjectScanTest {
     }
 
     @Test
-    void aCommonPrefixIsPassedOverByASeek() {
+    void skipsCommonPrefixWithOneSeek() {
         long before = store.rowsRead();
         VersionsQuery query = new VersionsQuery(Given.BUCKET, "", "/", "", null, 10);
         assertThat(scan.versions(query).items())
@@ -92,7 +92,7 @@ class ObjectScanTest {
 
     /** The marker is the newest version, which is deleted between two pages. */
     @Test
-    void aPageGoesOnBehindAVersionThatIsGone() {
+    void listingResumesAfterDeletedMarkerVersion() {
         ListedVersion newest = page(key(1), null).getFirst();
         assertThat(newest.latest()).isTrue();
         apply(
@@ -104,13 +104,13 @@ class ObjectScanTest {
                         1,
                         newest.name(),
                         false));
-        List<ListedVersion> after = page(key(1), newest.place());
+        List<ListedVersion> after = page(key(1), newest.position());
         assertThat(after.getFirst().latest()).isTrue();
         assertThat(after.getFirst().sequence()).isEqualTo(newest.sequence() - 1);
         assertThat(after).extracting(ListedVersion::sequence).doesNotHaveDuplicates();
         ListedVersion marker = page(key(2), null).getFirst();
         assertThat(marker.deleteMarker()).isTrue();
-        assertThat(page(key(2), marker.place()).getFirst().sequence())
+        assertThat(page(key(2), marker.position()).getFirst().sequence())
                 .isEqualTo(marker.sequence() - 1);
     }
 
@@ -120,11 +120,11 @@ class ObjectScanTest {
     private List<ListedVersion> page(String key, @Nullable VersionName marker) {
         VersionsQuery query =
                 new VersionsQuery(Given.BUCKET, key, "", marker == null ? "" : key, marker, 10);
-        return Pages.versionPage(scan.versions(query)).entries();
+        return ListingPages.versionPage(scan.versions(query)).entries();
     }
 
     @Test
-    void aDecisionReadsTheSameHoweverManyVersionsThereAre() {
+    void decisionCostIsIndependentOfVersionCount() {
         long before = store.rowsRead();
         apply(
                 new CommitObject(
@@ -147,6 +147,6 @@ class ObjectScanTest {
                 before,
                 ObjectFold.apply(
                         before, ObjectDecider.decide(before, command, Long.MAX_VALUE).events()),
-                new CommandMoment(next, next));
+                new CommandTimestamp(next, next));
     }
 }

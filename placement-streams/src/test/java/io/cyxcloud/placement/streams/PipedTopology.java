@@ -48,7 +48,7 @@ final class PipedTopology implements AutoCloseable {
     /**
  * Starts with empty stores, on a log to which events up to the given offsets were already emitted.
  */
-    PipedTopology(Path stateDir, LastTold told) {
+    PipedTopology(Path stateDir, EmittedOffsets emittedOffsets) {
         Properties properties = new Properties();
         properties.put(StreamsConfig.APPLICATION_ID_CONFIG, "test");
         properties.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, "none:1");
@@ -57,7 +57,7 @@ final class PipedTopology implements AutoCloseable {
                 StreamsConfig.ROCKSDB_CONFIG_SETTER_CLASS_CONFIG, BoundedRocksDb.class.getName());
         FoldLimits limits =
                 new FoldLimits(
-                        MembershipLimits.DEFAULT, GarbageLimits.DEFAULT, 1, 1, _ -> {}, told);
+                        MembershipLimits.DEFAULT, GarbageLimits.DEFAULT, 1, 1, _ -> {}, emittedOffsets);
         driver =
                 new TopologyTestDriver(
                         PlacementTopology.build(served, limits),
@@ -76,11 +76,11 @@ final class PipedTopology implements AutoCloseable {
 
     <T> void pipe(Topic<T> topic, byte[] key, T value) {
         driver.createInputTopic(topic.name(), new ByteArraySerializer(), RecordMarker.SERIALIZER)
-                .pipeInput(key, AvroCodec.ofEvents(topic.valueType()).encode(value));
+                .pipeInput(key, AvroCodec.forEvents(topic.valueType()).encode(value));
     }
 
     <T> List<T> read(Topic<T> topic) {
-        AvroCodec<T> codec = AvroCodec.ofEvents(topic.valueType());
+        AvroCodec<T> codec = AvroCodec.forEvents(topic.valueType());
         return records(topic).stream().map(record -> codec.decode(record.value())).toList();
     }
 
@@ -93,11 +93,11 @@ final class PipedTopology implements AutoCloseable {
     /**
  * Advances the clock while the given nodes send one heartbeat per second.
  */
-    void pass(int seconds, IntStream living) {
-        int[] numbers = living.toArray();
+    void advanceSeconds(int seconds, IntStream liveNodes) {
+        int[] numbers = liveNodes.toArray();
         for (int second = 0; second < seconds; second++) {
             for (int number : numbers) {
-                pipe(Topics.HEARTBEATS, RecordKeys.ofText("n" + number), beat(number));
+                pipe(Topics.HEARTBEATS, RecordKeys.ofText("n" + number), heartbeat(number));
             }
             for (int step = 0; step < 4; step++) {
                 driver.advanceWallClockTime(STEP);
@@ -105,7 +105,7 @@ final class PipedTopology implements AutoCloseable {
         }
     }
 
-    private static Heartbeat beat(int number) {
+    private static Heartbeat heartbeat(int number) {
         return new Heartbeat(
                 new NodeId("n" + number),
                 new NodeLocation("dc" + number % 4, "r"),

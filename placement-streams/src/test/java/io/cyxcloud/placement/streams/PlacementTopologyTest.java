@@ -24,7 +24,7 @@ import io.cyxcloud.events.codec.RecordMarker;
 import io.cyxcloud.events.identity.IdentityCommand.CreateAccessKey;
 import io.cyxcloud.events.identity.IdentityCommand.CreateUser;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyCreated;
-import io.cyxcloud.events.identity.SealedSecret;
+import io.cyxcloud.events.identity.EncryptedSecret;
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.node.NodeCommand.DeleteShards;
 import io.cyxcloud.events.node.NodeEvent.NodeJoined;
@@ -38,20 +38,20 @@ import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
-import io.cyxcloud.events.object.ObjectCommand.NoteTime;
-import io.cyxcloud.events.object.ObjectCommand.SealBucket;
-import io.cyxcloud.events.object.ObjectEvent.BucketSealed;
+import io.cyxcloud.events.object.ObjectCommand.IdleTick;
+import io.cyxcloud.events.object.ObjectCommand.FenceBucket;
+import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.query.HeldShard;
-import io.cyxcloud.events.query.MetadataAnswer.HeldShardsAnswer;
-import io.cyxcloud.events.query.MetadataAnswer.UnavailableAnswer;
+import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
+import io.cyxcloud.events.query.MetadataResponse.UnavailableResponse;
 import io.cyxcloud.events.query.MetadataQuery.FindBuckets;
 import io.cyxcloud.events.query.MetadataQuery.FindHeldShards;
 import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.events.query.ObjectReply.ObjectWritten;
-import io.cyxcloud.events.query.ObjectReply.PartitionSealed;
+import io.cyxcloud.events.query.ObjectReply.PartitionFenced;
 import io.cyxcloud.events.query.Rejection;
 import io.cyxcloud.events.query.VersionsQuery;
 import io.cyxcloud.events.state.ObjectRow;
@@ -74,9 +74,9 @@ import io.cyxcloud.events.value.WrappedKey;
 import io.cyxcloud.placement.core.chunk.GarbageLimits;
 import io.cyxcloud.placement.core.membership.MembershipLimits;
 import io.cyxcloud.placement.core.object.Given;
-import io.cyxcloud.placement.query.LogEnds;
+import io.cyxcloud.placement.query.EndOffsetSource;
 import io.cyxcloud.placement.query.QueryService;
-import io.cyxcloud.placement.streams.LifecycleWalk.Step;
+import io.cyxcloud.placement.streams.LifecycleScan.Step;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -142,7 +142,7 @@ class PlacementTopologyTest {
         TestInputTopic<byte[], byte[]> input =
                 driver.createInputTopic(
                         topic.name(), new ByteArraySerializer(), RecordMarker.SERIALIZER);
-        input.pipeInput(key, AvroCodec.ofEvents(topic.valueType()).encode(value));
+        input.pipeInput(key, AvroCodec.forEvents(topic.valueType()).encode(value));
     }
 
     private List<TestRecord<byte[], byte[]>> records(Topic<?> topic) {
@@ -153,7 +153,7 @@ class PlacementTopologyTest {
     }
 
     private <T> List<T> read(Topic<T> topic) {
-        AvroCodec<T> codec = AvroCodec.ofEvents(topic.valueType());
+        AvroCodec<T> codec = AvroCodec.forEvents(topic.valueType());
         return records(topic).stream().map(record -> codec.decode(record.value())).toList();
     }
 
@@ -191,30 +191,30 @@ class PlacementTopologyTest {
                                 StandardCharsets.UTF_8))
                 .isEqualTo("cyx.object-commands/0/1/0");
         assertThat(
-                        AvroCodec.ofEvents(Topics.OBJECT_EVENTS.valueType())
+                        AvroCodec.forEvents(Topics.OBJECT_EVENTS.valueType())
                                 .decode(events.get(1).value()))
                 .isInstanceOf(ObjectCommitted.class);
     }
 
     @Test
-    void aSealAnswersAndRefuses() {
+    void fenceRepliesAndRejectsLaterCommits() {
         commit(1, "a");
         pipe(
                 Topics.OBJECT_COMMANDS,
                 RecordKeys.ofBucket(Given.BUCKET),
-                new SealBucket(Given.command(2), Given.BUCKET, Given.deletion(1)));
+                new FenceBucket(Given.command(2), Given.BUCKET, Given.deletion(1)));
         commit(3, "b");
         var open = served.object(0).open();
-        assertThat(open.outcome(1)).contains(new PartitionSealed(false));
+        assertThat(open.outcome(1)).contains(new PartitionFenced(false));
         assertThat(open.outcome(2))
                 .hasValueSatisfying(reply ->
                         assertThat(((ObjectRejected) reply).reason())
-                                .isEqualTo(Rejection.BUCKET_SEALED));
-        assertThat(read(Topics.OBJECT_EVENTS)).hasSize(2).last().isInstanceOf(BucketSealed.class);
+                                .isEqualTo(Rejection.BUCKET_FENCED));
+        assertThat(read(Topics.OBJECT_EVENTS)).hasSize(2).last().isInstanceOf(BucketFenced.class);
     }
 
     @Test
-    void aWalkFindsOlderVersionsAndTheirCommandsLetGoOfThem() {
+    void lifecycleScanExpiresNoncurrentVersions() {
         LifecycleRule rule =
                 new LifecycleRule("r", true, LifecycleFilter.ofPrefix("k"), false, null, 1, 1, 0);
         Lifecycle lifecycle =
@@ -232,7 +232,7 @@ class PlacementTopologyTest {
             commit(number, "k");
         }
         ObjectView view = served.object(0);
-        List<ForKey> due = view.lifecycleWalk().step(T0).due();
+        List<ForKey> due = view.lifecycleScan().step(T0).due();
         assertThat(due).hasSize(2);
         due.forEach(command ->
                 pipe(
@@ -241,7 +241,7 @@ class PlacementTopologyTest {
                         command));
         assertThat(view.versions(new VersionsQuery(Given.BUCKET, "", "", "", null, 9)).items())
                 .hasSize(2);
-        assertThat(view.lifecycleWalk().step(T0)).isEqualTo(new Step(List.of(), true));
+        assertThat(view.lifecycleScan().step(T0)).isEqualTo(new Step(List.of(), true));
         assertThat(read(Topics.NOTIFICATIONS))
                 .extracting(ObjectNotification::event)
                 .containsExactly(
@@ -267,7 +267,7 @@ class PlacementTopologyTest {
     }
 
     @Test
-    void aDamagedCommandIsPassedOver() {
+    void skipsCorruptCommand() {
         driver.createInputTopic(
                         Topics.OBJECT_COMMANDS.name(),
                         new ByteArraySerializer(),
@@ -291,12 +291,12 @@ class PlacementTopologyTest {
     }
 
     @Test
-    void usersAndTheirKeysAreServedAndToldByKey() {
+    void servesUsersAndEmitsEventsKeyedByAccessKey() {
         CreateUser create =
                 new CreateUser(Given.command(1), "alice", "Alice", "%064x".formatted(1), 5);
         String accessKey = "CYXKEYAAAAAAAAAAAAAA";
-        SealedSecret secret =
-                new SealedSecret(
+        EncryptedSecret secret =
+                new EncryptedSecret(
                         new WrappedKey(
                                 "kek", Bytes.copyOf(new byte[60]), Bytes.copyOf(new byte[8])),
                         Bytes.EMPTY);
@@ -310,12 +310,12 @@ class PlacementTopologyTest {
         IdentityView view = served.identity(0);
         assertThat(view.users()).singleElement().satisfies(u -> assertThat(u.keys()).hasSize(1));
         assertThat(view.open().outcome(2)).isEqualTo(view.open().outcome(0));
-        assertThat(view.decided(Given.command(1))).isEqualTo(view.open().outcome(0).orElseThrow());
+        assertThat(view.findReply(Given.command(1))).isEqualTo(view.open().outcome(0).orElseThrow());
         List<TestRecord<byte[], byte[]>> events = records(Topics.IDENTITY_EVENTS);
         assertThat(events).hasSize(2);
         assertThat(events.getLast().key()).isEqualTo(RecordKeys.ofText(accessKey));
         assertThat(
-                        AvroCodec.ofEvents(Topics.IDENTITY_EVENTS.valueType())
+                        AvroCodec.forEvents(Topics.IDENTITY_EVENTS.valueType())
                                 .decode(events.getLast().value()))
                 .isInstanceOfSatisfying(
                         AccessKeyCreated.class,
@@ -347,7 +347,7 @@ class PlacementTopologyTest {
     }
 
     @Test
-    void aNodesShardsComeInPages() {
+    void paginatesShardsOfANode() {
         NodeId node = new NodeId("n1");
         List<StreamId> streams = List.of(new StreamId(Given.id(5)), new StreamId(Given.id(6)));
         for (StreamId stream : streams) {
@@ -362,18 +362,18 @@ class PlacementTopologyTest {
                                 chunk, "COMPACT", RedundancyScheme.RS_4_2, 1, 400, 100, nodes, 1));
             }
         }
-        say(new ShardStored(new ShardId(new ChunkId(streams.get(0), 0), 1), node, 100, H, 2));
+        pipeShardEvent(new ShardStored(new ShardId(new ChunkId(streams.get(0), 0), 1), node, 100, H, 2));
         ShardId stray = new ShardId(new ChunkId(new StreamId(Given.id(7)), 3), 4);
-        say(new ShardStored(stray, node, 100, H, 2));
-        say(new ShardMissing(new ShardId(new ChunkId(streams.get(1), 1), 1), node, "t", 2));
-        assertThat(served.chunk(0).heard().applied()).isEqualTo(2);
+        pipeShardEvent(new ShardStored(stray, node, 100, H, 2));
+        pipeShardEvent(new ShardMissing(new ShardId(new ChunkId(streams.get(1), 1), 1), node, "t", 2));
+        assertThat(served.chunk(0).shardEvents().applied()).isEqualTo(2);
 
-        QueryService queries = answering(Map.of(Topics.PLACEMENTS, 4L, Topics.SHARD_EVENTS, 3L));
+        QueryService queries = queryService(Map.of(Topics.PLACEMENTS, 4L, Topics.SHARD_EVENTS, 3L));
         List<HeldShard> held = new ArrayList<>();
         @Nullable ChunkId from = null;
         do {
             FindHeldShards find = new FindHeldShards(0, node, from, 2);
-            HeldShardsAnswer page = (HeldShardsAnswer) queries.ask(find, Duration.ofSeconds(5));
+            HeldShardsResponse page = (HeldShardsResponse) queries.query(find, Duration.ofSeconds(5));
             assertThat(page.shards()).hasSizeLessThanOrEqualTo(2);
             held.addAll(page.shards());
             from = page.next();
@@ -386,13 +386,13 @@ class PlacementTopologyTest {
                         held(streams.get(1), 1, 1, ShardState.GONE, 100),
                         held(stray.chunk().stream(), 3, 4, ShardState.STORED, 0));
 
-        QueryService behind = answering(Map.of(Topics.PLACEMENTS, 4L, Topics.SHARD_EVENTS, 4L));
-        assertThat(behind.ask(new FindHeldShards(0, node, null, 2), Duration.ofMillis(50)))
+        QueryService behind = queryService(Map.of(Topics.PLACEMENTS, 4L, Topics.SHARD_EVENTS, 4L));
+        assertThat(behind.query(new FindHeldShards(0, node, null, 2), Duration.ofMillis(50)))
                 .as("an acknowledgement in the log that is not folded yet")
-                .isInstanceOf(UnavailableAnswer.class);
+                .isInstanceOf(UnavailableResponse.class);
     }
 
-    private void say(ShardEvent event) {
+    private void pipeShardEvent(ShardEvent event) {
         pipe(Topics.SHARD_EVENTS, RecordKeys.ofStream(event.shard().chunk().stream()), event);
     }
 
@@ -405,12 +405,12 @@ class PlacementTopologyTest {
     /**
  * Returns a query service that sees the given end offsets.
  */
-    private QueryService answering(Map<Topic<?>, Long> ends) {
+    private QueryService queryService(Map<Topic<?>, Long> ends) {
         return new QueryService(
                 served,
-                new LogEnds() {
+                new EndOffsetSource() {
                     @Override
-                    public CompletableFuture<Long> end(Topic<?> topic, int partition) {
+                    public CompletableFuture<Long> endOffset(Topic<?> topic, int partition) {
                         return CompletableFuture.completedFuture(ends.get(topic));
                     }
 
@@ -473,15 +473,15 @@ class PlacementTopologyTest {
     /**
  * Advances log time and the wall clock, which fires the punctuators.
  */
-    private void passTo(long timeMs) {
+    private void advanceTo(long timeMs) {
         driver.createInputTopic(
                         Topics.OBJECT_COMMANDS.name(),
                         new ByteArraySerializer(),
                         new ByteArraySerializer())
                 .pipeInput(
                         RecordKeys.ofText("time"),
-                        AvroCodec.ofEvents(ObjectCommand.class)
-                                .encode(new NoteTime(Given.command(timeMs))),
+                        AvroCodec.forEvents(ObjectCommand.class)
+                                .encode(new IdleTick(Given.command(timeMs))),
                         timeMs);
         long stepMs = Math.max(1_000, timeMs - clockMs);
         clockMs += stepMs;
@@ -489,49 +489,49 @@ class PlacementTopologyTest {
     }
 
     @Test
-    void aBrokersClockThatJumpsAheadEndsNoHorizon() {
+    void brokerClockJumpDoesNotEndHistoryWindow() {
         place(1, T0 + 30_000);
         commitStream(1, "k", T0 + 30_000);
         place(2, T0 + 30_000);
         commitStream(2, "k", T0 + 30_000);
         long before = clockMs;
         clockMs = T0 + 1_000_000; // keeps the wall clock almost still
-        passTo(T0 + 900_000);
+        advanceTo(T0 + 900_000);
         assertThat(read(Topics.NODE_COMMANDS)).isEmpty();
         clockMs = before + 1_000;
-        passTo(T0 + 900_001);
+        advanceTo(T0 + 900_001);
         assertThat(deleted()).contains(new StreamId(Given.id(1)));
     }
 
     @Test
-    void aNodeWhoseClockNeverRanHasNothingDeletedBeforeItsPlacement() {
+    void acknowledgementWithZeroTimestampIsNotDeletedBeforePlacement() {
         ChunkId chunk = new ChunkId(new StreamId(Given.id(4)), 0);
         pipe(
                 Topics.SHARD_EVENTS,
                 RecordKeys.ofStream(chunk.stream()),
                 new ShardStored(new ShardId(chunk, 0), new NodeId("n0"), 100, Bytes.EMPTY, 0));
-        passTo(T0 + 5_000);
+        advanceTo(T0 + 5_000);
         assertThat(read(Topics.NODE_COMMANDS)).isEmpty();
         place(4, T0 + 30_000);
         commitStream(4, "k", T0 + 30_000);
-        passTo(T0 + 60_000);
+        advanceTo(T0 + 60_000);
         assertThat(read(Topics.NODE_COMMANDS)).isEmpty();
     }
 
     @Test
-    void anOverwrittenStreamIsDeletedAfterTheHorizonAndAnOrphanAfterItsLease() {
+    void deletesOverwrittenStreamAfterHistoryWindowAndOrphanAfterLease() {
         place(1, T0 + 30_000);
         commitStream(1, "k", T0 + 30_000);
         place(2, T0 + 30_000);
         commitStream(2, "k", T0 + 30_000);
         place(3, T0 + 30_000);
-        passTo(T0 + 9_000);
+        advanceTo(T0 + 9_000);
         assertThat(read(Topics.NODE_COMMANDS)).isEmpty();
-        passTo(T0 + 11_000);
+        advanceTo(T0 + 11_000);
         assertThat(deleted()).containsOnly(new StreamId(Given.id(1))).hasSize(6);
-        passTo(T0 + 29_000);
+        advanceTo(T0 + 29_000);
         var _ = read(Topics.NODE_COMMANDS); // discards the repeated delete commands
-        passTo(T0 + 31_000);
+        advanceTo(T0 + 31_000);
         assertThat(deleted()).contains(new StreamId(Given.id(3)));
         assertThat(served.chunk(0).chunks(new StreamId(Given.id(2)), 0, 10)).hasSize(1);
         assertThat(served.chunk(0).chunks(new StreamId(Given.id(3)), 0, 10)).isEmpty();
@@ -539,7 +539,7 @@ class PlacementTopologyTest {
 
     @Test
     void aCommitAfterTheLeaseIsRejected() {
-        passTo(T0 + 500); // the next command is stamped T0 + 1,000
+        advanceTo(T0 + 500); // the next command is stamped T0 + 1,000
         commitStream(1, "k", T0 + 999);
         assertThat(served.object(0).open().outcome(1))
                 .hasValueSatisfying(reply -> {
@@ -552,8 +552,8 @@ class PlacementTopologyTest {
     }
 
     @Test
-    void anIdlePartitionAsksForTheTime() {
-        driver.advanceWallClockTime(Duration.ofMillis(GARBAGE.announceEveryMs()));
+    void idlePartitionRequestsATick() {
+        driver.advanceWallClockTime(Duration.ofMillis(GARBAGE.watermarkIntervalMs()));
         assertThat(ticks).containsExactly(0);
     }
 
@@ -565,8 +565,8 @@ class PlacementTopologyTest {
     }
 
     @Test
-    void aChunkFollowsItsNodes() {
-        beat();
+    void chunkHealthFollowsNodeLiveness() {
+        sendHeartbeats();
         ChunkId chunk = new ChunkId(new StreamId(Given.id(5)), 0);
         byte[] key = RecordKeys.ofStream(chunk.stream());
         place(5, T0 + 30_000);
@@ -582,12 +582,12 @@ class PlacementTopologyTest {
         }
         assertThat(served.chunk(0).chunks(chunk.stream(), 0, 1).getFirst().health())
                 .isEqualTo(new ChunkHealth(List.of(0, 1), 4));
-        beat();
+        sendHeartbeats();
         driver.advanceWallClockTime(Duration.ofMillis(250));
         driver.advanceWallClockTime(Duration.ofMillis(250));
         assertThat(read(Topics.CHUNK_EVENTS))
                 .extracting(event ->
-                        event instanceof ChunkDegraded degraded ? degraded.withoutSurvey() : event)
+                        event instanceof ChunkDegraded degraded ? degraded.withoutLayout() : event)
                 .containsExactly(
                         new QuorumSatisfied(chunk, 5),
                         new ChunkComplete(chunk),
@@ -596,8 +596,8 @@ class PlacementTopologyTest {
     }
 
     @Test
-    void heartbeatsAndTheClockMakeTheMap() {
-        beat();
+    void derivesClusterMapFromHeartbeatsAndTime() {
+        sendHeartbeats();
         assertThat(read(Topics.NODE_EVENTS)).hasSize(2).allMatch(NodeJoined.class::isInstance);
         List<ClusterMap> maps = read(Topics.CLUSTER_MAP);
         assertThat(maps.getLast().epoch()).isEqualTo(2);
@@ -610,7 +610,7 @@ class PlacementTopologyTest {
     /**
  * Sends one heartbeat from each of two nodes.
  */
-    private void beat() {
+    private void sendHeartbeats() {
         for (int i = 0; i < 2; i++) {
             pipe(
                     Topics.HEARTBEATS,

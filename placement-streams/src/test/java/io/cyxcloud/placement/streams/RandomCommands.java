@@ -20,12 +20,12 @@ import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.ExpireUpload;
 import io.cyxcloud.events.object.ObjectCommand.ExpireVersion;
-import io.cyxcloud.events.object.ObjectCommand.HoldObject;
-import io.cyxcloud.events.object.ObjectCommand.RetainObject;
-import io.cyxcloud.events.object.ObjectCommand.SealBucket;
+import io.cyxcloud.events.object.ObjectCommand.SetObjectLegalHold;
+import io.cyxcloud.events.object.ObjectCommand.SetObjectRetention;
+import io.cyxcloud.events.object.ObjectCommand.FenceBucket;
 import io.cyxcloud.events.object.ObjectCommand.StartUpload;
 import io.cyxcloud.events.object.ObjectCommand.TagObject;
-import io.cyxcloud.events.object.ObjectCommand.UnsealBucket;
+import io.cyxcloud.events.object.ObjectCommand.UnfenceBucket;
 import io.cyxcloud.events.object.PartReference;
 import io.cyxcloud.events.object.Retention;
 import io.cyxcloud.events.object.WriteCondition.Always;
@@ -34,7 +34,7 @@ import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
 import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.events.query.ObjectReply.ObjectWritten;
-import io.cyxcloud.events.query.ObjectReply.PartitionSealed;
+import io.cyxcloud.events.query.ObjectReply.PartitionFenced;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.VersionId;
 import io.cyxcloud.events.value.VersionName;
@@ -75,7 +75,7 @@ public final class RandomCommands {
         switch (reply) {
             case ObjectWritten written when written.name() != null -> names.add(written.name());
             case ObjectAccepted accepted when accepted.name() != null -> names.add(accepted.name());
-            case ObjectWritten _, ObjectAccepted _, PartitionSealed _, ObjectRejected _ -> {}
+            case ObjectWritten _, ObjectAccepted _, PartitionFenced _, ObjectRejected _ -> {}
         }
     }
 
@@ -106,9 +106,9 @@ public final class RandomCommands {
                             random.nextBoolean() ? null : lifecycle(),
                             number % 2 == 0 ? null : NOTIFICATIONS);
             case 1 -> new TagObject(id, Given.BUCKET, key, name(), Map.of("t", "" + number), 1);
-            case 2 -> new HoldObject(id, Given.BUCKET, key, name(), random.nextBoolean(), 1);
+            case 2 -> new SetObjectLegalHold(id, Given.BUCKET, key, name(), random.nextBoolean(), 1);
             case 3 ->
-                    new RetainObject(
+                    new SetObjectRetention(
                             id,
                             Given.BUCKET,
                             key,
@@ -166,8 +166,8 @@ public final class RandomCommands {
             case 8 -> new AbortUpload(id, Given.BUCKET, key, upload, number);
             case 9 ->
                     random.nextInt(5) == 0
-                            ? new SealBucket(id, Given.BUCKET, Given.deletion(1))
-                            : new UnsealBucket(id, Given.BUCKET, Given.deletion(1));
+                            ? new FenceBucket(id, Given.BUCKET, Given.deletion(1))
+                            : new UnfenceBucket(id, Given.BUCKET, Given.deletion(1));
             default ->
                     new CommitObject(
                             id,

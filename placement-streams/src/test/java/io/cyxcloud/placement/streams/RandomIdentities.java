@@ -16,7 +16,7 @@ import io.cyxcloud.events.identity.IdentityCommand.SetAttachment;
 import io.cyxcloud.events.identity.IdentityCommand.SetInlinePolicy;
 import io.cyxcloud.events.identity.IdentityCommand.SetMembership;
 import io.cyxcloud.events.identity.IdentityCommand.SetUserQuota;
-import io.cyxcloud.events.identity.SealedSecret;
+import io.cyxcloud.events.identity.EncryptedSecret;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.Quota;
@@ -54,7 +54,7 @@ final class RandomIdentities {
                             id,
                             user,
                             key,
-                            new SealedSecret(
+                            new EncryptedSecret(
                                     new WrappedKey(
                                             "kek",
                                             Bytes.copyOf(new byte[60]),

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 class ReplayTest {
     private static final int COMMANDS = 1_500;
     private static final int HORIZON_MS = 100;
-    private static final AvroCodec<ObjectCommand> COMMAND = AvroCodec.ofEvents(ObjectCommand.class);
-    private static final AvroCodec<ObjectEvent> EVENT = AvroCodec.ofEvents(ObjectEvent.class);
+    private static final AvroCodec<ObjectCommand> COMMAND = AvroCodec.forEvents(ObjectCommand.class);
+    private static final AvroCodec<ObjectEvent> EVENT = AvroCodec.forEvents(ObjectEvent.class);
 
     private final long seed = Long.getLong("seed", System.nanoTime());
     private final RandomCommands commands = new RandomCommands(new Random(seed));
@@ -59,8 +59,8 @@ class ReplayTest {
         assertThat(dumps.getLast()).isNotEmpty();
     }
 
-    private static CommandMoment moment(int number) {
-        return new CommandMoment(number, number);
+    private static CommandTimestamp moment(int number) {
+        return new CommandTimestamp(number, number);
     }
 
     private static Decision<ObjectEvent, ObjectReply> apply(

@@ -77,7 +77,7 @@ class ReplayedPartitionTest {
     private final Map<Topic<?>, AvroCodec<?>> codecs = new HashMap<>();
     private final Map<String, TestInputTopic<byte[], byte[]>> inputs = new HashMap<>();
     private final List<StreamManifest> streams = new ArrayList<>();
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private TopologyTestDriver driver;
     private TestOutputTopic<byte[], byte[]> streamEvents;
     private long nowMs = T0;
@@ -87,7 +87,7 @@ class ReplayedPartitionTest {
         Properties properties = new Properties();
         properties.put(StreamsConfig.APPLICATION_ID_CONFIG, "test");
         properties.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, "none:1");
-        properties.put(StreamsConfig.STATE_DIR_CONFIG, folder.resolve("live").toString());
+        properties.put(StreamsConfig.STATE_DIR_CONFIG, directory.resolve("live").toString());
         driver =
                 new TopologyTestDriver(
                         PlacementTopology.build(served, LIMITS),
@@ -106,7 +106,7 @@ class ReplayedPartitionTest {
     }
 
     @Test
-    void aReplayComesToTheDigestsOfTheLiveStores() throws Exception {
+    void replayMatchesDigestsOfLiveStores() throws Exception {
         for (int round = 0; round < 3; round++) {
             for (int i = 0; i < COMMANDS / 3; i++) {
                 step(round * COMMANDS + i);
@@ -125,10 +125,10 @@ class ReplayedPartitionTest {
     }
 
     @Test
-    void oneRecordMoreIsAnotherDigest() throws Exception {
-        pipe(Topics.OBJECT_COMMANDS, new ObjectCommand.NoteTime(Given.command(6)));
+    void extraRecordChangesDigest() throws Exception {
+        pipe(Topics.OBJECT_COMMANDS, new ObjectCommand.IdleTick(Given.command(6)));
         PartitionDigest before = live(MetadataTable.OBJECTS);
-        pipe(Topics.OBJECT_COMMANDS, new ObjectCommand.NoteTime(Given.command(7)));
+        pipe(Topics.OBJECT_COMMANDS, new ObjectCommand.IdleTick(Given.command(7)));
         assertThat(live(MetadataTable.OBJECTS)).isNotEqualTo(before);
         assertThat(live(MetadataTable.OBJECTS).rowCount()).isEqualTo(before.rowCount());
     }
@@ -226,7 +226,7 @@ class ReplayedPartitionTest {
 
     @SuppressWarnings("unchecked") // the map stores each codec under its own topic
     private <T> AvroCodec<T> codec(Topic<T> topic) {
-        return (AvroCodec<T>) codecs.computeIfAbsent(topic, t -> AvroCodec.ofEvents(t.valueType()));
+        return (AvroCodec<T>) codecs.computeIfAbsent(topic, t -> AvroCodec.forEvents(t.valueType()));
     }
 
     private void remember(String topic, byte[] value, long timeMs) {
@@ -255,7 +255,7 @@ class ReplayedPartitionTest {
  * Replays the topics one after another, an order that the live application never saw.
  */
     private PartitionDigest replayed(MetadataTable table, String name) throws Exception {
-        DiskRows rows = new DiskRows(folder.resolve(name));
+        StandaloneRocksStore rows = new StandaloneRocksStore(directory.resolve(name));
         try (ReplayedPartition partition = new ReplayedPartition(table, 0, rows, LIMITS)) {
             for (String topic : ReplayedPartition.topics(table)) {
                 requireNonNull(log.getOrDefault(topic, List.of())).forEach(partition::fold);

@@ -4,7 +4,7 @@ import static io.cyxcloud.placement.streams.PipedTopology.CHUNK;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.chunk.ChunkHealth;
-import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveOrdered;
+import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveRequested;
 import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
 import io.cyxcloud.events.chunk.ShardEvent.ShardRetired;
 import io.cyxcloud.events.node.NodeCommand.DeleteShards;
@@ -31,7 +31,7 @@ class RetiredCopiesTopologyTest {
 
     @BeforeEach
     void start() {
-        topology = new PipedTopology(stateDir, LastTold.NOTHING);
+        topology = new PipedTopology(stateDir, EmittedOffsets.NONE);
     }
 
     @AfterEach
@@ -47,67 +47,67 @@ class RetiredCopiesTopologyTest {
         return new NodeId("n" + number);
     }
 
-    private void assertToldToDelete(int index, int node) {
+    private void assertRetiredAndDeleted(int index, int node) {
         ShardId shard = new ShardId(CHUNK, index);
         assertThat(topology.read(Topics.SHARD_EVENTS))
                 .singleElement()
                 .isInstanceOfSatisfying(
                         ShardRetired.class,
-                        said -> {
-                            assertThat(said.shard()).isEqualTo(shard);
-                            assertThat(said.node()).isEqualTo(node(node));
+                        message -> {
+                            assertThat(message.shard()).isEqualTo(shard);
+                            assertThat(message.node()).isEqualTo(node(node));
                         });
         assertThat(topology.read(Topics.NODE_COMMANDS))
                 .singleElement()
                 .isInstanceOfSatisfying(
                         DeleteShards.class,
-                        said -> {
-                            assertThat(said.node()).isEqualTo(node(node));
-                            assertThat(said.shards()).containsExactly(shard);
+                        message -> {
+                            assertThat(message.node()).isEqualTo(node(node));
+                            assertThat(message.shards()).containsExactly(shard);
                         });
-        assertThat(topology.served().chunk(0).held(node(node), null, 1_000).shards())
+        assertThat(topology.served().chunk(0).heldShards(node(node), null, 1_000).shards())
                 .as("a copy being deleted is not a discrepancy")
                 .singleElement()
-                .matches(held -> held.released() && !held.counts());
+                .matches(held -> held.released() && !held.isExpected());
         topology.pipe(
                 Topics.SHARD_EVENTS,
                 RecordKeys.ofStream(CHUNK.stream()),
                 new ShardDeleted(shard, node(node), 3));
-        assertThat(topology.served().chunk(0).held(node(node), null, 1_000).shards())
+        assertThat(topology.served().chunk(0).heldShards(node(node), null, 1_000).shards())
                 .singleElement()
-                .matches(held -> !held.released() && !held.counts());
+                .matches(held -> !held.released() && !held.isExpected());
         assertThat(health()).isEqualTo(new ChunkHealth(List.of(), 6));
     }
 
     @Test
-    void theCopyThatAShardWasMovedFromIsDeletedOnceTheOtherIsAcknowledged() {
-        topology.pass(2, IntStream.range(0, NODES));
+    void deletesSourceCopyOnceMoveTargetAcknowledges() {
+        topology.advanceSeconds(2, IntStream.range(0, NODES));
         topology.placeAndStore();
         topology.pipe(
                 Topics.PLACEMENTS,
                 RecordKeys.ofStream(CHUNK.stream()),
-                new ShardMoveOrdered(new ShardId(CHUNK, 2), node(2), node(7), "test", 1_000_000));
+                new ShardMoveRequested(new ShardId(CHUNK, 2), node(2), node(7), "test", 1_000_000));
         assertThat(health()).isEqualTo(new ChunkHealth(List.of(), 6, List.of(2)));
-        topology.pass(2, IntStream.range(0, NODES));
+        topology.advanceSeconds(2, IntStream.range(0, NODES));
         assertThat(topology.read(Topics.NODE_COMMANDS)).isEmpty();
 
         topology.stored(2, 7);
-        assertToldToDelete(2, 2);
-        topology.pass(2, IntStream.range(0, NODES));
+        assertRetiredAndDeleted(2, 2);
+        topology.advanceSeconds(2, IntStream.range(0, NODES));
         assertThat(topology.read(Topics.SHARD_EVENTS)).isEmpty();
         assertThat(topology.read(Topics.NODE_COMMANDS)).isEmpty();
     }
 
     @Test
-    void aNodeThatReturnsDeletesWhatWasRebuiltElsewhere() {
-        topology.pass(2, IntStream.range(0, NODES));
+    void returningNodeDeletesShardsRebuiltElsewhere() {
+        topology.advanceSeconds(2, IntStream.range(0, NODES));
         topology.placeAndStore();
-        topology.pass(15, IntStream.range(0, NODES).filter(number -> number != 1));
+        topology.advanceSeconds(15, IntStream.range(0, NODES).filter(number -> number != 1));
         assertThat(health().missing()).containsExactly(1);
         topology.stored(1, 7);
         assertThat(topology.read(Topics.NODE_COMMANDS)).isEmpty();
 
-        topology.pass(3, IntStream.range(0, NODES));
-        assertToldToDelete(1, 1);
+        topology.advanceSeconds(3, IntStream.range(0, NODES));
+        assertRetiredAndDeleted(1, 1);
     }
 }

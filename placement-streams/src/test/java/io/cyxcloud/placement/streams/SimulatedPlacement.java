@@ -3,7 +3,7 @@ package io.cyxcloud.placement.streams;
 import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.log.LogPosition;
 import io.cyxcloud.events.object.ObjectCommand;
-import io.cyxcloud.events.object.ObjectCommand.NoteTime;
+import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.topic.Topic;
@@ -17,7 +17,7 @@ import io.cyxcloud.placement.core.object.ObjectDecider;
 import io.cyxcloud.placement.core.object.ObjectFold;
 import io.cyxcloud.placement.core.object.ObjectState;
 import io.cyxcloud.placement.core.object.StreamLease;
-import io.cyxcloud.placement.query.LogEnds;
+import io.cyxcloud.placement.query.EndOffsetSource;
 import io.cyxcloud.placement.query.QueryService;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Runs the placement service without Kafka. Commands are applied on append, by the production deciders, tables and views.
  */
-public final class SimulatedPlacement implements CommandLog, LogEnds {
+public final class SimulatedPlacement implements CommandLog, EndOffsetSource {
     private final int partitions;
     private final long horizonMs;
     private final AtomicLong clockMs = new AtomicLong(1_000_000);
@@ -88,14 +88,14 @@ public final class SimulatedPlacement implements CommandLog, LogEnds {
     /**
  * Returns a query service that takes end offsets from the given source.
  */
-    public QueryService queries(LogEnds ends) {
+    public QueryService queries(EndOffsetSource ends) {
         return new QueryService(
                 served,
                 ends,
                 _ -> List.of(),
                 partition ->
                         CompletableFuture.completedFuture(
-                                apply(partition, new NoteTime(new CommandId(UUID.randomUUID())))));
+                                apply(partition, new IdleTick(new CommandId(UUID.randomUUID())))));
     }
 
     /**
@@ -129,7 +129,7 @@ public final class SimulatedPlacement implements CommandLog, LogEnds {
     }
 
     @Override
-    public CompletableFuture<Long> end(Topic<?> topic, int partition) {
+    public CompletableFuture<Long> endOffset(Topic<?> topic, int partition) {
         OpenPartition<?> open =
                 topic.equals(Topics.BUCKET_COMMANDS)
                         ? buckets.open()
@@ -164,7 +164,7 @@ public final class SimulatedPlacement implements CommandLog, LogEnds {
             ObjectState after = ObjectFold.apply(before, decision.events());
             OpenPartition<ObjectReply> open = objects.get(partition).open();
             Rows rows = objectRows.get(partition);
-            CommandMoment at = new CommandMoment(nowMs, open.applied() + 1);
+            CommandTimestamp at = new CommandTimestamp(nowMs, open.applied() + 1);
             open.write(() -> {
                 tables.store(command, before, after, at);
                 rows.putPosition(0, at.offset(), at.timeMs());

@@ -30,7 +30,7 @@ class StoredSizesTest {
         ObjectState before = tables.load(command);
         ObjectState after =
                 ObjectFold.apply(before, ObjectDecider.decide(before, command, 1).events());
-        tables.store(command, before, after, new CommandMoment(1, 1));
+        tables.store(command, before, after, new CommandTimestamp(1, 1));
     }
 
     private void assertHolds(long objectCount, long sizeBytes) {
@@ -38,7 +38,7 @@ class StoredSizesTest {
     }
 
     @Test
-    void partsCountWhileTheirUploadGoesOn() {
+    void countsPartsOfInProgressUpload() {
         apply(new StartUpload(Given.command(1), Given.BUCKET, "a", UPLOAD, Given.TEMPLATE, 1));
         apply(new CommitPart(Given.command(2), Given.BUCKET, "a", UPLOAD, Given.part(1, 7, 100)));
         apply(new CommitPart(Given.command(3), Given.BUCKET, "a", UPLOAD, Given.part(2, 8, 50)));

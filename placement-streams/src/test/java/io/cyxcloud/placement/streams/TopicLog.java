@@ -20,7 +20,7 @@ final class TopicLog<T> {
     TopicLog(Topic<T> topic, int partition) {
         this.topic = topic;
         this.partition = partition;
-        this.codec = AvroCodec.ofEvents(topic.valueType());
+        this.codec = AvroCodec.forEvents(topic.valueType());
     }
 
     void append(T value, long timeMs) {

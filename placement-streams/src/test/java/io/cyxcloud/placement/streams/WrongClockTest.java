@@ -12,7 +12,7 @@ import io.cyxcloud.events.bucket.LifecycleRule;
 import io.cyxcloud.events.bucket.LifecycleRule.AfterDays;
 import io.cyxcloud.events.bucket.TransitionMinimum;
 import io.cyxcloud.events.chunk.StreamEvent;
-import io.cyxcloud.events.chunk.StreamEvent.ObjectsFolded;
+import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReleased;
 import io.cyxcloud.events.object.LockMode;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
@@ -22,7 +22,7 @@ import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.ConfirmTime;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.ExpireVersion;
-import io.cyxcloud.events.object.ObjectCommand.NoteTime;
+import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.WriteCondition.Always;
 import io.cyxcloud.events.query.Alert;
@@ -62,10 +62,10 @@ class WrongClockTest {
     private final FoldTask task;
     private long number;
 
-    WrongClockTest(@TempDir Path folder) {
+    WrongClockTest(@TempDir Path directory) {
         task =
                 new FoldTask(
-                        folder,
+                        directory,
                         () -> new ObjectProcessor(served, LIMITS),
                         PlacementTopology.OBJECT_STORE,
                         0,
@@ -76,7 +76,7 @@ class WrongClockTest {
     void aRunOfRecordsFromTheFutureKeepsHistoryLeasesAndReleaseTimes() {
         VersionId first = put(T0, T0);
         put(T0 + 10, T0 + 10);
-        note(T0 + YEAR);
+        tick(T0 + YEAR);
         put(T0 + 20, T0 + YEAR + 10);
         assertThat(lastReply()).as("the lease has not expired").isInstanceOf(ObjectWritten.class);
         task.restart();
@@ -84,7 +84,7 @@ class WrongClockTest {
                 .extracting(Alert::kind)
                 .containsExactly(AlertKind.CLOCK_JUMP);
 
-        note(T0 + 30);
+        tick(T0 + 30);
         assertThat(view().open().alerts()).isEmpty();
         assertThat(view().history()).isEqualTo(new PartitionHistory(T0 + 30, T0 + 30 - 7 * DAY));
         assertThat(asOf(T0 + 5)).isEqualTo(first);
@@ -94,13 +94,13 @@ class WrongClockTest {
     void releasesAndWatermarksDoNotCarryTheWrongTime() {
         put(T0, T0);
         var _ = task.take(PlacementTopology.STREAM_EVENT_SINK, Topics.STREAM_EVENTS);
-        note(T0 + YEAR);
+        tick(T0 + YEAR);
         put(T0 + HOUR, T0 + YEAR + HOUR);
         List<StreamEvent> events =
                 task.take(PlacementTopology.STREAM_EVENT_SINK, Topics.STREAM_EVENTS);
         assertThat(events)
                 .usingRecursiveFieldByFieldElementComparatorIgnoringFields("offset", "checksum")
-                .contains(new ObjectsFolded(0, 1, T0 + HOUR + 1));
+                .contains(new ObjectWatermark(0, 1, T0 + HOUR + 1));
         assertThat(events)
                 .filteredOn(StreamReleased.class::isInstance)
                 .extracting(event -> ((StreamReleased) event).atMs())
@@ -160,11 +160,11 @@ class WrongClockTest {
     @Test
     void aClusterThatBeganWithAWrongClockKeepsItsHistoryWhenTimeIsSetBack() {
         VersionId first = put(T0 + YEAR, T0 + YEAR);
-        note(T0 + 100);
+        tick(T0 + 100);
         assertThat(view().open().alerts()).hasSize(1);
         fold(new ConfirmTime(id(), T0), T0 + 200);
         VersionId second = put(T0 + 300, T0 + 300);
-        note(T0 + 400);
+        tick(T0 + 400);
         task.restart();
 
         assertThat(view().open().alerts()).isEmpty();
@@ -172,15 +172,15 @@ class WrongClockTest {
         assertThat(asOf(T0 + 250)).isEqualTo(first);
         assertThat(asOf(T0 + 350)).isEqualTo(second);
         assertThat(task.take(PlacementTopology.STREAM_EVENT_SINK, Topics.STREAM_EVENTS)).isEmpty();
-        note(T0 + 500);
+        tick(T0 + 500);
         assertThat(task.take(PlacementTopology.STREAM_EVENT_SINK, Topics.STREAM_EVENTS))
                 .usingRecursiveFieldByFieldElementComparatorIgnoringFields("offset", "checksum")
-                .containsExactly(new ObjectsFolded(0, 1, T0 + 500));
+                .containsExactly(new ObjectWatermark(0, 1, T0 + 500));
     }
 
     @Test
     void aSkippedRecordDoesNotMoveLogTime() {
-        note(T0);
+        tick(T0);
         log.entries.add(new TopicLog.Entry(new byte[0], T0 + HOUR));
         task.drain();
         assertThat(view().clock()).isEqualTo(new PartitionClock(T0, ClockRow.STEADY));
@@ -209,8 +209,8 @@ class WrongClockTest {
         return new CommitObject(id(), Given.BUCKET, "k", version, new Always());
     }
 
-    private void note(long stampMs) {
-        fold(new NoteTime(id()), stampMs);
+    private void tick(long stampMs) {
+        fold(new IdleTick(id()), stampMs);
     }
 
     private void fold(ObjectCommand command, long stampMs) {

@@ -23,7 +23,7 @@ public record ObservedRebuilder(ShardRebuilder rebuilder, RepairListener listene
             return done;
         } finally {
             for (int index : targets.keySet()) {
-                tell(task(location, index), done.get(index));
+                report(task(location, index), done.get(index));
             }
         }
     }
@@ -32,12 +32,12 @@ public record ObservedRebuilder(ShardRebuilder rebuilder, RepairListener listene
         return location.health().missing().contains(index) ? Task.REPAIR : Task.MOVE;
     }
 
-    private void tell(Task task, @Nullable Outcome outcome) {
+    private void report(Task task, @Nullable Outcome outcome) {
         switch (outcome) {
-            case Outcome.Rebuilt rebuilt -> listener.shard(task, Result.DONE, rebuilt.sizeBytes());
-            case Outcome.Sound _ -> listener.shard(task, Result.SOUND, 0);
-            case Outcome.Failed _, Outcome.Doubtful _ -> listener.shard(task, Result.FAILED, 0);
-            case null -> listener.shard(task, Result.FAILED, 0);
+            case Outcome.Rebuilt rebuilt -> listener.onShardResult(task, Result.DONE, rebuilt.sizeBytes());
+            case Outcome.Intact _ -> listener.onShardResult(task, Result.SOUND, 0);
+            case Outcome.Failed _, Outcome.HashMismatch _ -> listener.onShardResult(task, Result.FAILED, 0);
+            case null -> listener.onShardResult(task, Result.FAILED, 0);
         }
     }
 }

@@ -30,7 +30,7 @@ public final class RepairAgent implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RepairAgent.class);
     private static final String GROUP = "cyx-repair-agents";
     private static final Duration POLL_MAX = Duration.ofMillis(500);
-    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration BACKOFF = Duration.ofSeconds(1);
 
     /**
  * A rebuild ends within a few request timeouts, and the poller waits for at most one between polls.
@@ -41,11 +41,11 @@ public final class RepairAgent implements AutoCloseable {
 
     private final RecordDecoder<RepairCommand> decoder =
             RecordDecoder.strict(Topics.REPAIR_COMMANDS);
-    private final RepairWork work;
+    private final RepairExecutor work;
     private final Consumer<byte[], byte[]> consumer;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    private final TakenCommands taken = new TakenCommands();
-    private final Semaphore free;
+    private final UncommittedCommands pending = new UncommittedCommands();
+    private final Semaphore permits;
     private final Thread poller;
     private volatile boolean closed;
 
@@ -53,22 +53,22 @@ public final class RepairAgent implements AutoCloseable {
  * Starts the agent.
  * @param repairsInFlightMax commands executed concurrently
  */
-    public RepairAgent(KafkaAccess kafka, RepairWork work, int repairsInFlightMax) {
+    public RepairAgent(KafkaAccess kafka, RepairExecutor work, int repairsInFlightMax) {
         this(consumer(kafka, repairsInFlightMax), work, repairsInFlightMax);
     }
 
     /**
  * Starts the agent, which takes ownership of the consumer.
  */
-    RepairAgent(Consumer<byte[], byte[]> consumer, RepairWork work, int repairsInFlightMax) {
+    RepairAgent(Consumer<byte[], byte[]> consumer, RepairExecutor work, int repairsInFlightMax) {
         this.work = work;
-        this.free = new Semaphore(repairsInFlightMax);
+        this.permits = new Semaphore(repairsInFlightMax);
         this.consumer = consumer;
         this.poller = Thread.ofPlatform().name("repair-agent").start(this::run);
     }
 
     private static Consumer<byte[], byte[]> consumer(KafkaAccess kafka, int repairsInFlightMax) {
-        return kafka.prompt()
+        return kafka.withShortTimeout()
                 .reader(
                         Map.of(
                                 "group.id",
@@ -85,11 +85,11 @@ public final class RepairAgent implements AutoCloseable {
 
     private void run() {
         try {
-            consumer.subscribe(List.of(Topics.REPAIR_COMMANDS.name()), new Settlement());
+            consumer.subscribe(List.of(Topics.REPAIR_COMMANDS.name()), new CommitOnRevoke());
             while (!closed) {
-                turn();
+                pollOnce();
             }
-            settle();
+            drainAndCommit();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -100,83 +100,83 @@ public final class RepairAgent implements AutoCloseable {
     /**
  * Polls once. Survives any failure, because this is the only poller in the process.
  */
-    private void turn() throws InterruptedException {
+    private void pollOnce() throws InterruptedException {
         try {
             for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL_MAX)) {
-                free.acquire();
-                taken.add(
+                permits.acquire();
+                pending.add(
                         new TopicPartition(record.topic(), record.partition()),
                         record.offset(),
-                        CompletableFuture.runAsync(() -> take(record), threads)
-                                .whenComplete((_, _) -> free.release()));
+                        CompletableFuture.runAsync(() -> process(record), threads)
+                                .whenComplete((_, _) -> permits.release()));
             }
-            commitEnded();
-            Optional<Throwable> failure = taken.failure();
+            commitCompleted();
+            Optional<Throwable> failure = pending.failure();
             if (failure.isPresent()) {
                 LOG.warn("cannot append a repair outcome to the log; retrying uncommitted repairs", failure.get());
-                takeAgain();
-                Thread.sleep(PAUSE);
+                rewindToUncommitted();
+                Thread.sleep(BACKOFF);
             }
         } catch (RuntimeException e) {
             LOG.warn("cannot consume repair commands; retrying after a backoff", e);
-            Thread.sleep(PAUSE);
+            Thread.sleep(BACKOFF);
         }
     }
 
     /**
  * Commits asynchronously. If the commit fails, the next one covers its offsets.
  */
-    private void commitEnded() {
-        Map<TopicPartition, OffsetAndMetadata> ended = taken.removeEnded();
-        if (!ended.isEmpty()) {
+    private void commitCompleted() {
+        Map<TopicPartition, OffsetAndMetadata> completed = pending.removeCompleted();
+        if (!completed.isEmpty()) {
             consumer.commitAsync(
-                    ended,
+                    completed,
                     (_, e) -> {
                         if (e != null) {
-                            LOG.warn("cannot commit offsets {} yet", ended, e);
+                            LOG.warn("cannot commit offsets {} yet", completed, e);
                         }
                     });
         }
     }
 
-    private void takeAgain() {
-        taken.await();
-        commitEnded();
-        taken.removeRest().forEach(consumer::seek);
+    private void rewindToUncommitted() {
+        pending.await();
+        commitCompleted();
+        pending.removeRemaining().forEach(consumer::seek);
     }
 
     /**
  * Waits for in-flight commands and commits them, so that the next owner does not repeat them.
  */
-    private void settle() {
-        taken.await();
-        Map<TopicPartition, OffsetAndMetadata> ended = taken.removeEnded();
-        taken.removeRest();
+    private void drainAndCommit() {
+        pending.await();
+        Map<TopicPartition, OffsetAndMetadata> completed = pending.removeCompleted();
+        pending.removeRemaining();
         try {
-            consumer.commitSync(ended);
+            consumer.commitSync(completed);
         } catch (RuntimeException e) {
             LOG.warn("cannot commit completed repairs; other agents will repeat them", e);
         }
     }
 
-    private final class Settlement implements ConsumerRebalanceListener {
+    private final class CommitOnRevoke implements ConsumerRebalanceListener {
         @Override
         public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
-            settle();
+            drainAndCommit();
         }
 
         @Override
         public void onPartitionsAssigned(Collection<TopicPartition> partitions) {}
     }
 
-    private void take(ConsumerRecord<byte[], byte[]> record) {
+    private void process(ConsumerRecord<byte[], byte[]> record) {
         // A record from a newer version throws and is not committed, so an upgraded agent gets it.
-        decoder.read(record).ifPresent(this::carryOut);
+        decoder.read(record).ifPresent(this::execute);
     }
 
-    private void carryOut(RepairCommand command) {
+    private void execute(RepairCommand command) {
         switch (command) {
-            case RepairScheduled scheduled -> work.carryOut(scheduled);
+            case RepairScheduled scheduled -> work.execute(scheduled);
         }
     }
 

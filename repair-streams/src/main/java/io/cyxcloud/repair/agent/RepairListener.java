@@ -41,16 +41,16 @@ public interface RepairListener {
     /**
  * Called on the executing thread when a command starts.
  */
-    void began(RepairScheduled command);
+    void onStarted(RepairScheduled command);
 
     /**
  * Called on the same thread when the command ends, successfully or not.
  */
-    void ended(long durationNs);
+    void onFinished(long durationNs);
 
     /**
  * Called with the result for one shard.
  * @param sizeBytes bytes written to the target node
  */
-    void shard(Task task, Result result, long sizeBytes);
+    void onShardResult(Task task, Result result, long sizeBytes);
 }

@@ -1,7 +1,7 @@
 package io.cyxcloud.repair.balance;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
-import io.cyxcloud.events.query.MetadataAnswer.HeldShardsAnswer;
+import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.placement.client.Metadata;
@@ -22,7 +22,7 @@ public interface HeldChunks {
  * @param from the first chunk, or null to start at the beginning
  * @param chunksMax 1 to 1000
  */
-    HeldShardsAnswer held(int partition, NodeId node, @Nullable ChunkId from, int chunksMax);
+    HeldShardsResponse held(int partition, NodeId node, @Nullable ChunkId from, int chunksMax);
 
     /**
  * Returns the chunk's location, or empty if the chunk is no longer referenced.
@@ -40,9 +40,9 @@ public interface HeldChunks {
             }
 
             @Override
-            public HeldShardsAnswer held(
+            public HeldShardsResponse held(
                     int partition, NodeId node, @Nullable ChunkId from, int chunksMax) {
-                return metadata.held(partition, node, from, chunksMax);
+                return metadata.shardsOnNode(partition, node, from, chunksMax);
             }
 
             @Override

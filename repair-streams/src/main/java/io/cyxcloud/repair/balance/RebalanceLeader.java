@@ -1,6 +1,6 @@
 package io.cyxcloud.repair.balance;
 
-import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveOrdered;
+import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveRequested;
 import io.cyxcloud.events.codec.RecordDecoder;
 import io.cyxcloud.events.codec.UnreadableRecordException;
 import io.cyxcloud.events.log.EventFeed;
@@ -12,8 +12,8 @@ import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.repair.core.balance.BalanceLimits;
-import io.cyxcloud.repair.core.balance.MovesUnderWay;
-import io.cyxcloud.repair.core.pace.Pace;
+import io.cyxcloud.repair.core.balance.InFlightMoves;
+import io.cyxcloud.repair.core.pace.BackgroundThrottle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,7 @@ public final class RebalanceLeader implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RebalanceLeader.class);
     private static final String GROUP = "cyx-rebalance";
     private static final Duration POLL_MAX = Duration.ofMillis(100);
-    private static final Duration PAUSE = Duration.ofSeconds(5);
+    private static final Duration BACKOFF = Duration.ofSeconds(5);
     private static final Duration CLOSE_MAX = Duration.ofSeconds(10);
 
     /**
@@ -47,8 +47,8 @@ public final class RebalanceLeader implements AutoCloseable {
     private final KafkaAccess kafka;
     private final Consumer<byte[], byte[]> consumer;
     private final Thread thread;
-    private boolean leads;
-    private long steppedMs;
+    private boolean isLeader;
+    private long lastStepMs;
     private volatile boolean closed;
 
     private RebalanceLeader(
@@ -68,9 +68,9 @@ public final class RebalanceLeader implements AutoCloseable {
             EventLog log,
             HeldChunks chunks,
             Supplier<ClusterMap> map,
-            Supplier<Pace> pace) {
+            Supplier<BackgroundThrottle> throttle) {
         Rebalancer rebalancer =
-                new Rebalancer(limits, chunks, map, pace, order -> append(log, order));
+                new Rebalancer(limits, chunks, map, throttle, order -> append(log, order));
         return new RebalanceLeader(
                 rebalancer,
                 kafka,
@@ -84,7 +84,7 @@ public final class RebalanceLeader implements AutoCloseable {
                                 GroupConsumer.SESSION_MS)));
     }
 
-    private static void append(EventLog log, ShardMoveOrdered order) {
+    private static void append(EventLog log, ShardMoveRequested order) {
         var _ =
                 log.append(Topics.PLACEMENTS, RecordKeys.ofStream(order.chunk().stream()), order)
                         .join();
@@ -94,7 +94,7 @@ public final class RebalanceLeader implements AutoCloseable {
         try {
             consumer.subscribe(List.of(Topics.HEARTBEATS.name()));
             while (!closed) {
-                turn();
+                pollOnce();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -106,42 +106,42 @@ public final class RebalanceLeader implements AutoCloseable {
     /**
  * Polls and steps once. Survives any failure, because a later scan finds the missed moves.
  */
-    private void turn() throws InterruptedException {
+    private void pollOnce() throws InterruptedException {
         try {
             for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL_MAX)) {
-                hear(record);
+                onHeartbeat(record);
             }
             long nowMs = System.currentTimeMillis();
             if (consumer.assignment().isEmpty()) {
-                rebalancer.forget();
-                leads = false;
-            } else if (!leads) {
-                rebalancer.takeOver(recent(nowMs), nowMs);
-                leads = true;
-            } else if (Math.abs(nowMs - steppedMs) >= STEP_MS) {
-                steppedMs = nowMs;
+                rebalancer.reset();
+                isLeader = false;
+            } else if (!isLeader) {
+                rebalancer.takeOver(recentMoves(nowMs), nowMs);
+                isLeader = true;
+            } else if (Math.abs(nowMs - lastStepMs) >= STEP_MS) {
+                lastStepMs = nowMs;
                 rebalancer.step(nowMs);
             }
         } catch (WakeupException e) {
             LOG.debug("poll was woken up", e);
         } catch (RuntimeException e) {
             LOG.warn("rebalancing failed; retrying after a backoff: {}", e.toString());
-            Thread.sleep(PAUSE);
+            Thread.sleep(BACKOFF);
         }
     }
 
     /**
  * Returns the move orders that are recent enough to still be in flight, in log order.
  */
-    private List<ShardMoveOrdered> recent(long nowMs) {
-        List<ShardMoveOrdered> orders = new ArrayList<>();
+    private List<ShardMoveRequested> recentMoves(long nowMs) {
+        List<ShardMoveRequested> orders = new ArrayList<>();
         EventFeed feed =
                 new EventFeed(
-                        kafka, Map.of(Topics.PLACEMENTS, nowMs - MovesUnderWay.GIVEN_UP_AFTER_MS));
+                        kafka, Map.of(Topics.PLACEMENTS, nowMs - InFlightMoves.TIMEOUT_MS));
         try {
             feed.drain(entry -> {
                 try {
-                    if (entry.value() instanceof ShardMoveOrdered order) {
+                    if (entry.value() instanceof ShardMoveRequested order) {
                         orders.add(order);
                     }
                 } catch (UnreadableRecordException e) {
@@ -154,10 +154,10 @@ public final class RebalanceLeader implements AutoCloseable {
         return orders;
     }
 
-    private void hear(ConsumerRecord<byte[], byte[]> record) {
+    private void onHeartbeat(ConsumerRecord<byte[], byte[]> record) {
         try {
             decoder.read(record)
-                    .ifPresent(beat -> rebalancer.heard(beat, System.currentTimeMillis()));
+                    .ifPresent(heartbeat -> rebalancer.onHeartbeat(heartbeat, System.currentTimeMillis()));
         } catch (UnreadableRecordException e) {
             LOG.debug("skipping unreadable heartbeat", e);
         }

@@ -1,7 +1,7 @@
 package io.cyxcloud.repair.balance;
 
 import io.cyxcloud.events.chunk.ChunkLocation;
-import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveOrdered;
+import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveRequested;
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.state.ShardMove;
 import io.cyxcloud.events.value.ChunkId;
@@ -12,13 +12,13 @@ import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.repair.core.RepairCluster;
 import io.cyxcloud.repair.core.balance.BalanceLimits;
 import io.cyxcloud.repair.core.balance.ClusterBalance;
-import io.cyxcloud.repair.core.balance.MoveAllowance;
-import io.cyxcloud.repair.core.balance.MovesUnderWay;
+import io.cyxcloud.repair.core.balance.MoveRateLimiter;
+import io.cyxcloud.repair.core.balance.InFlightMoves;
 import io.cyxcloud.repair.core.balance.RebalanceDecider;
 import io.cyxcloud.repair.core.balance.RebalanceDecision.Move;
 import io.cyxcloud.repair.core.balance.RebalanceDecision.Stay;
-import io.cyxcloud.repair.core.balance.RebalanceDecision.Why;
-import io.cyxcloud.repair.core.pace.Pace;
+import io.cyxcloud.repair.core.balance.RebalanceDecision.StayReason;
+import io.cyxcloud.repair.core.pace.BackgroundThrottle;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -38,214 +38,214 @@ final class Rebalancer {
     /**
  * Per source node and step. At 400 KiB per shard this is over ten times the rate limit.
  */
-    private static final int CHUNKS_PER_GIVER_MAX = 20;
+    private static final int CHUNKS_PER_SOURCE_MAX = 20;
 
     /**
  * Chunks checked for rule violations per step, which is a million chunks in 90 minutes.
  */
-    private static final int CHUNKS_AROUND_MAX = 40;
+    private static final int RULE_SCAN_CHUNKS_MAX = 40;
 
     /**
  * Move orders of a previous leader that one step checks.
  */
-    private static final int RECALLED_MAX = 500;
+    private static final int ADOPTED_PER_STEP_MAX = 500;
 
     /**
  * Source nodes scanned for balance per step. The next step continues with the others.
  */
-    private static final int GIVERS_MAX = 32;
+    private static final int SOURCES_PER_STEP_MAX = 32;
 
     /**
  * Delay after a full scan of a node found nothing to move. A cluster map change ends it.
  */
-    private static final long REST_MS = 600_000;
+    private static final long BALANCE_SCAN_IDLE_MS = 600_000;
 
     /**
  * Delay after a full rule scan of a node with no moves in flight and all chunks fully redundant. A cluster map change ends it.
  */
-    private static final long ROUND_REST_MS = 60_000;
+    private static final long RULE_SCAN_IDLE_MS = 60_000;
 
     /**
  * Age after which a node's usage report is discarded.
  */
-    private static final long HEARD_WITHIN_MS = 15_000;
+    private static final long USAGE_AGE_MS_MAX = 15_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(Rebalancer.class);
 
-    private record Heard(long usedBytes, long atMs) {}
+    private record NodeUsage(long usedBytes, long atMs) {}
 
     private final BalanceLimits limits;
     private final HeldChunks chunks;
     private final Supplier<ClusterMap> map;
-    private final Supplier<Pace> pace;
-    private final Consumer<ShardMoveOrdered> orders;
-    private final MoveAllowance allowance;
-    private final MovesUnderWay moves = new MovesUnderWay();
-    private final Map<ChunkId, ShardMoveOrdered> left = new LinkedHashMap<>();
-    private final Map<NodeId, Heard> heard = new HashMap<>();
-    private final Map<NodeId, HeldWalk> walks = new HashMap<>();
-    private final Map<NodeId, HeldWalk> rounds = new HashMap<>();
+    private final Supplier<BackgroundThrottle> throttle;
+    private final Consumer<ShardMoveRequested> orders;
+    private final MoveRateLimiter rateLimiter;
+    private final InFlightMoves moves = new InFlightMoves();
+    private final Map<ChunkId, ShardMoveRequested> inheritedOrders = new LinkedHashMap<>();
+    private final Map<NodeId, NodeUsage> usageByNode = new HashMap<>();
+    private final Map<NodeId, NodeChunkScan> balanceScans = new HashMap<>();
+    private final Map<NodeId, NodeChunkScan> ruleScans = new HashMap<>();
     private RepairCluster cluster = RepairCluster.over(ClusterMap.EMPTY);
     private ClusterBalance balance = ClusterBalance.of(ClusterMap.EMPTY, Map.of());
-    private final Map<NodeId, Long> restsUntilMs = new HashMap<>();
-    private final Map<NodeId, Long> nextRoundMs = new HashMap<>();
-    private final Set<NodeId> gave = new HashSet<>();
-    private long notWholeMs;
+    private final Map<NodeId, Long> nextBalanceScanMs = new HashMap<>();
+    private final Map<NodeId, Long> nextRuleScanMs = new HashMap<>();
+    private final Set<NodeId> productiveSources = new HashSet<>();
+    private long lastUnsettledMs;
     private boolean skewed;
-    private int round;
-    private int turn;
+    private int ruleScanCursor;
+    private int sourceCursor;
 
     /**
  * Creates a rebalancer with no moves in flight.
  * @param map supplies the latest cluster map
- * @param pace supplies the throttle that protects gateway reads
+ * @param throttle supplies the throttle that protects gateway reads
  * @param orders publishes a move order and returns once it is in the log
  */
     Rebalancer(
             BalanceLimits limits,
             HeldChunks chunks,
             Supplier<ClusterMap> map,
-            Supplier<Pace> pace,
-            Consumer<ShardMoveOrdered> orders) {
+            Supplier<BackgroundThrottle> throttle,
+            Consumer<ShardMoveRequested> orders) {
         this.limits = limits;
         this.chunks = chunks;
         this.map = map;
-        this.pace = pace;
+        this.throttle = throttle;
         this.orders = orders;
-        this.allowance = new MoveAllowance(limits.bytesPerHour(), limits.linkBytesPerHour());
+        this.rateLimiter = new MoveRateLimiter(limits.bytesPerHour(), limits.linkBytesPerHour());
     }
 
-    void heard(Heartbeat beat, long nowMs) {
-        heard.put(beat.node(), new Heard(beat.keptBytes(), nowMs));
+    void onHeartbeat(Heartbeat heartbeat, long nowMs) {
+        usageByNode.put(heartbeat.node(), new NodeUsage(heartbeat.retainedBytes(), nowMs));
     }
 
     /**
  * Takes over from a previous leader. No new move is ordered until the inherited orders have been checked, and every node's burst is treated as spent.
  * @param recent orders within the move timeout, oldest first
  */
-    void takeOver(List<ShardMoveOrdered> recent, long nowMs) {
-        forget();
-        recent.forEach(order -> left.put(order.chunk(), order));
-        allowance.advance(nowMs, pace.get());
-        map.get().nodes().forEach(allowance::takeBurst);
+    void takeOver(List<ShardMoveRequested> recent, long nowMs) {
+        reset();
+        recent.forEach(order -> inheritedOrders.put(order.chunk(), order));
+        rateLimiter.advance(nowMs, throttle.get());
+        map.get().nodes().forEach(rateLimiter::consumeBurst);
     }
 
     /**
  * Discards all state after the loss of leadership.
  */
-    void forget() {
-        heard.clear();
+    void reset() {
+        usageByNode.clear();
         moves.clear();
-        left.clear();
-        walks.clear();
-        rounds.clear();
-        restsUntilMs.clear();
-        nextRoundMs.clear();
-        gave.clear();
+        inheritedOrders.clear();
+        balanceScans.clear();
+        ruleScans.clear();
+        nextBalanceScanMs.clear();
+        nextRuleScanMs.clear();
+        productiveSources.clear();
         skewed = false;
     }
 
     void step(long nowMs) {
-        allowance.advance(nowMs, pace.get());
+        rateLimiter.advance(nowMs, throttle.get());
         ClusterMap now = map.get();
         if (now.epoch() != cluster.epoch()) {
             cluster = RepairCluster.over(now);
-            restsUntilMs.clear();
-            nextRoundMs.clear();
+            nextBalanceScanMs.clear();
+            nextRuleScanMs.clear();
         }
         for (ChunkId chunk : moves.due(nowMs)) {
-            followUp(chunk, nowMs);
+            checkProgress(chunk, nowMs);
         }
-        if (!left.isEmpty()) {
-            recall();
+        if (!inheritedOrders.isEmpty()) {
+            adoptInheritedOrders();
             return;
         }
-        heard.values().removeIf(node -> nowMs - node.atMs() > HEARD_WITHIN_MS);
-        List<NodeId> takers =
+        usageByNode.values().removeIf(node -> nowMs - node.atMs() > USAGE_AGE_MS_MAX);
+        List<NodeId> writableNodes =
                 now.nodes().stream()
-                        .filter(node -> node.health().takesShards())
+                        .filter(node -> node.health().acceptsShards())
                         .map(NodeInfo::id)
                         .toList();
-        walks.keySet().retainAll(takers);
-        rounds.keySet().retainAll(takers);
-        if (now.rebalancePaused() || takers.isEmpty() || !heard.keySet().containsAll(takers)) {
+        balanceScans.keySet().retainAll(writableNodes);
+        ruleScans.keySet().retainAll(writableNodes);
+        if (now.rebalancePaused() || writableNodes.isEmpty() || !usageByNode.keySet().containsAll(writableNodes)) {
             return;
         }
         Map<NodeId, Long> usedBytes = new HashMap<>();
-        heard.forEach((node, said) -> usedBytes.put(node, said.usedBytes()));
-        balance = ClusterBalance.of(now, moves.foreseen(usedBytes));
+        usageByNode.forEach((node, usage) -> usedBytes.put(node, usage.usedBytes()));
+        balance = ClusterBalance.of(now, moves.projectedUsage(usedBytes));
         boolean wasSkewed = skewed;
         skewed = limits.isSkewed(skewed, balance.skew());
         if (skewed != wasSkewed) {
             LOG.info(
                     "nodes are {}: cluster utilization {}, skew {}",
                     skewed ? "unbalanced" : "balanced",
-                    balance.clusterShare(),
+                    balance.clusterUtilization(),
                     balance.skew());
         }
         if (skewed) {
-            even(balance.givers(limits.skewEnd()), nowMs);
+            scanForBalance(balance.sources(limits.skewEnd()), nowMs);
         }
-        lookAround(takers.get(Math.floorMod(round, takers.size())), nowMs);
+        scanForViolations(writableNodes.get(Math.floorMod(ruleScanCursor, writableNodes.size())), nowMs);
     }
 
     /**
  * Scans one node at a time. The first nodes already cover most chunks, and scans in parallel would all visit the same chunks.
  */
-    private void lookAround(NodeId node, long nowMs) {
-        if (nextRoundMs.getOrDefault(node, 0L) > nowMs) {
-            round++;
+    private void scanForViolations(NodeId node, long nowMs) {
+        if (nextRuleScanMs.getOrDefault(node, 0L) > nowMs) {
+            ruleScanCursor++;
             return;
         }
-        boolean cameRound = walk(rounds, node).go(CHUNKS_AROUND_MAX, chunk -> look(chunk, nowMs));
-        if (cameRound) {
-            round++;
+        boolean wrapped = scanOf(ruleScans, node).advance(RULE_SCAN_CHUNKS_MAX, chunk -> evaluate(chunk, nowMs));
+        if (wrapped) {
+            ruleScanCursor++;
         }
-        if (cameRound && moves.count() == 0 && nowMs - notWholeMs > ROUND_REST_MS) {
-            nextRoundMs.put(node, nowMs + ROUND_REST_MS);
+        if (wrapped && moves.count() == 0 && nowMs - lastUnsettledMs > RULE_SCAN_IDLE_MS) {
+            nextRuleScanMs.put(node, nowMs + RULE_SCAN_IDLE_MS);
         }
     }
 
     /**
  * Checks a batch of inherited orders and starts tracking those still in flight.
  */
-    private void recall() {
-        for (ShardMoveOrdered order : left.values().stream().limit(RECALLED_MAX).toList()) {
-            if (!moves.hasRoom()) {
+    private void adoptInheritedOrders() {
+        for (ShardMoveRequested order : inheritedOrders.values().stream().limit(ADOPTED_PER_STEP_MAX).toList()) {
+            if (!moves.hasCapacity()) {
                 return;
             }
-            left.remove(order.chunk());
+            inheritedOrders.remove(order.chunk());
             ShardMove move = new ShardMove(order.shard().index(), order.from(), order.to());
             chunks.locate(order.chunk())
-                    .filter(chunk -> !MovesUnderWay.isDone(move, chunk))
+                    .filter(chunk -> !InFlightMoves.isDone(move, chunk))
                     .ifPresent(chunk ->
                             moves.begin(order.chunk(), move, chunk.shardSizeBytes(), order.atMs()));
         }
     }
 
-    private void even(List<NodeId> givers, long nowMs) {
-        for (int i = 0; i < Math.min(GIVERS_MAX, givers.size()); i++) {
-            NodeId giver = givers.get(Math.floorMod(turn++, givers.size()));
-            if (!allowance.has(giver) || restsUntilMs.getOrDefault(giver, 0L) > nowMs) {
+    private void scanForBalance(List<NodeId> sources, long nowMs) {
+        for (int i = 0; i < Math.min(SOURCES_PER_STEP_MAX, sources.size()); i++) {
+            NodeId source = sources.get(Math.floorMod(sourceCursor++, sources.size()));
+            if (!rateLimiter.permits(source) || nextBalanceScanMs.getOrDefault(source, 0L) > nowMs) {
                 continue;
             }
-            boolean cameRound =
-                    walk(walks, giver).go(CHUNKS_PER_GIVER_MAX, chunk -> look(chunk, nowMs));
-            if (cameRound && !gave.remove(giver)) {
-                restsUntilMs.put(giver, nowMs + REST_MS);
+            boolean wrapped =
+                    scanOf(balanceScans, source).advance(CHUNKS_PER_SOURCE_MAX, chunk -> evaluate(chunk, nowMs));
+            if (wrapped && !productiveSources.remove(source)) {
+                nextBalanceScanMs.put(source, nowMs + BALANCE_SCAN_IDLE_MS);
             }
         }
     }
 
-    private HeldWalk walk(Map<NodeId, HeldWalk> which, NodeId node) {
-        return which.computeIfAbsent(node, _ -> new HeldWalk(chunks, node));
+    private NodeChunkScan scanOf(Map<NodeId, NodeChunkScan> scans, NodeId node) {
+        return scans.computeIfAbsent(node, _ -> new NodeChunkScan(chunks, node));
     }
 
     /**
  * Orders a move for the chunk if needed. Returns false if the chunk must be evaluated again.
  */
-    private boolean look(ChunkId chunk, long nowMs) {
-        if (!moves.hasRoom()) {
+    private boolean evaluate(ChunkId chunk, long nowMs) {
+        if (!moves.hasCapacity()) {
             return false;
         }
         Optional<ChunkLocation> location =
@@ -254,10 +254,10 @@ final class Rebalancer {
             return true;
         }
         return switch (RebalanceDecider.decide(
-                location.get(), cluster, balance, allowance, limits, skewed)) {
-            case Stay(Why why) -> {
-                notWholeMs = why == Why.NOT_WHOLE ? nowMs : notWholeMs;
-                yield why != Why.BUDGET;
+                location.get(), cluster, balance, rateLimiter, limits, skewed)) {
+            case Stay(StayReason why) -> {
+                lastUnsettledMs = why == StayReason.UNSETTLED ? nowMs : lastUnsettledMs;
+                yield why != StayReason.BUDGET;
             }
             case Move move -> {
                 order(location.get(), move, nowMs);
@@ -271,29 +271,29 @@ final class Rebalancer {
         NodeInfo to = cluster.node(move.to()).orElseThrow();
         int bytes = chunk.shardSizeBytes();
         orders.accept(
-                new ShardMoveOrdered(
+                new ShardMoveRequested(
                         new ShardId(chunk.chunk(), move.index()),
                         move.from(),
                         move.to(),
                         move.reason().text(),
                         nowMs));
-        gave.add(move.from());
-        allowance.take(from, to, bytes);
-        if (balance.shares().containsKey(move.from())) {
-            balance = balance.with(move.from(), move.to(), bytes);
+        productiveSources.add(move.from());
+        rateLimiter.consume(from, to, bytes);
+        if (balance.utilizations().containsKey(move.from())) {
+            balance = balance.withMove(move.from(), move.to(), bytes);
         }
         moves.begin(
                 chunk.chunk(), new ShardMove(move.index(), move.from(), move.to()), bytes, nowMs);
     }
 
-    private void followUp(ChunkId chunk, long nowMs) {
+    private void checkProgress(ChunkId chunk, long nowMs) {
         ShardMove move = moves.move(chunk);
-        switch (moves.looked(chunk, chunks.locate(chunk), nowMs)) {
-            case UNDER_WAY, ENDED -> {}
-            case GIVEN_UP -> {
+        switch (moves.update(chunk, chunks.locate(chunk), nowMs)) {
+            case IN_FLIGHT, ENDED -> {}
+            case TIMED_OUT -> {
                 LOG.warn("{} timed out; the shard stays on its current node", move);
                 orders.accept(
-                        new ShardMoveOrdered(
+                        new ShardMoveRequested(
                                 new ShardId(chunk, move.index()),
                                 move.to(),
                                 move.from(),

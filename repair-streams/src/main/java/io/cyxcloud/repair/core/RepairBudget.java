@@ -1,12 +1,12 @@
 package io.cyxcloud.repair.core;
 
 import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.repair.core.pace.Pace;
+import io.cyxcloud.repair.core.pace.BackgroundThrottle;
 
 /**
  * Limits on the concurrent repairs that one process schedules.
  * 
- * <p>Less urgent repairs leave headroom, so that more urgent ones need not wait: {@link Urgency#PATIENT} repairs use up to half of the budget, {@link Urgency#SOON} three quarters, and moves a quarter. When gateway reads slow down, the {@link Pace} reduces these limits further. Chunks at the write quorum keep at least half of their limit, and chunks with k available shards are never throttled.
+ * <p>Less urgent repairs leave headroom, so that more urgent ones need not wait: {@link Urgency#PATIENT} repairs use up to half of the budget, {@link Urgency#SOON} three quarters, and moves a quarter. When gateway reads slow down, the {@link BackgroundThrottle} reduces these limits further. Chunks at the write quorum keep at least half of their limit, and chunks with k available shards are never throttled.
  * @param repairsMax commands in flight
  * @param repairsPerNodeMax commands in flight per target node
  * @param bytesMax bytes that in-flight repairs read and write; a single repair may exceed it
@@ -30,9 +30,9 @@ public record RepairBudget(
     /**
  * Period over which a fractional limit is applied, by allowing one extra repair for part of it.
  */
-    private static final long ROUND_MS = 2_000;
+    private static final long DUTY_CYCLE_MS = 2_000;
 
-    private static final double URGENT_SHARE_MIN = 0.5;
+    private static final double URGENT_FRACTION_MIN = 0.5;
 
     public RepairBudget {
         if (repairsMax < 1
@@ -56,24 +56,24 @@ public record RepairBudget(
     /**
  * Returns how many commands may be in flight now. The fractional part of a throttled limit is granted for that fraction of the time, so the result can be 0.
  */
-    int repairsMax(Urgency urgency, Pace pace, long nowMs) {
-        int most = Math.max(1, repairsMax * eighths(urgency) / EIGHTHS);
-        double passed = (double) Math.floorMod(nowMs, ROUND_MS) / ROUND_MS;
-        return (int) Math.floor(most * share(urgency, pace.ofCluster()) + passed);
+    int repairsMax(Urgency urgency, BackgroundThrottle throttle, long nowMs) {
+        int unthrottledMax = Math.max(1, repairsMax * eighths(urgency) / EIGHTHS);
+        double phase = (double) Math.floorMod(nowMs, DUTY_CYCLE_MS) / DUTY_CYCLE_MS;
+        return (int) Math.floor(unthrottledMax * effectiveFraction(urgency, throttle.ofCluster()) + phase);
     }
 
     /**
  * Returns how many commands may be in flight to one target node.
  */
-    int repairsPerNodeMax(Urgency urgency, Pace pace, NodeId node) {
-        return Math.max(1, (int) (repairsPerNodeMax * share(urgency, pace.of(node))));
+    int repairsPerNodeMax(Urgency urgency, BackgroundThrottle throttle, NodeId node) {
+        return Math.max(1, (int) (repairsPerNodeMax * effectiveFraction(urgency, throttle.of(node))));
     }
 
-    private static double share(Urgency urgency, double share) {
+    private static double effectiveFraction(Urgency urgency, double fraction) {
         return switch (urgency) {
             case LAST -> 1;
-            case URGENT -> Math.max(URGENT_SHARE_MIN, share);
-            case SOON, PATIENT, MOVE -> share;
+            case URGENT -> Math.max(URGENT_FRACTION_MIN, fraction);
+            case SOON, PATIENT, MOVE -> fraction;
         };
     }
 

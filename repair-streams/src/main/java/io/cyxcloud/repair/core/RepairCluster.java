@@ -35,7 +35,7 @@ public final class RepairCluster {
         datacenters =
                 map.nodes().stream()
                         .filter(node -> node.health() != NodeHealth.OFFLINE)
-                        .filter(node -> !node.isLeaving())
+                        .filter(node -> !node.isDraining())
                         .map(node -> node.location().datacenter())
                         .collect(Collectors.toSet());
     }
@@ -58,8 +58,8 @@ public final class RepairCluster {
     /**
  * Returns the nodes that accept new shards, in no particular order.
  */
-    public Stream<NodeInfo> takers() {
-        return nodes.values().stream().filter(node -> node.health().takesShards());
+    public Stream<NodeInfo> writableNodes() {
+        return nodes.values().stream().filter(node -> node.health().acceptsShards());
     }
 
     public Optional<NodeInfo> node(NodeId id) {
@@ -104,10 +104,10 @@ public final class RepairCluster {
         return switch (placement.choose(chunk, rules)) {
             case Chosen chosen ->
                     Stream.concat(chosen.nodes().stream(), chosen.alternates().stream())
-                            .filter(node -> node.health().takesShards());
+                            .filter(node -> node.health().acceptsShards());
             case TooFewNodes _ ->
                     nodes.values().stream()
-                            .filter(node -> node.health().takesShards())
+                            .filter(node -> node.health().acceptsShards())
                             .sorted(Comparator.comparing(NodeInfo::id));
         };
     }

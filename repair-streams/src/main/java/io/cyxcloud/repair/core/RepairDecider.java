@@ -1,6 +1,6 @@
 package io.cyxcloud.repair.core;
 
-import io.cyxcloud.events.chunk.ChunkSurvey;
+import io.cyxcloud.events.chunk.ChunkLayout;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.state.RepairRow;
@@ -8,10 +8,10 @@ import io.cyxcloud.events.state.ShardHolder;
 import io.cyxcloud.events.state.ShardState;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.repair.core.RepairDecision.Rest;
+import io.cyxcloud.repair.core.RepairDecision.Idle;
 import io.cyxcloud.repair.core.RepairDecision.Send;
 import io.cyxcloud.repair.core.RepairDecision.Wait;
-import io.cyxcloud.repair.core.RepairDecision.Why;
+import io.cyxcloud.repair.core.RepairDecision.IdleReason;
 import java.util.List;
 
 /**
@@ -23,7 +23,7 @@ public final class RepairDecider {
     /**
  * Retry delay when all target nodes are busy. Some repairs will have ended by then.
  */
-    private static final long BUSY_MS = 1_000;
+    private static final long BUSY_RETRY_MS = 1_000;
 
     private final RepairLimits limits;
 
@@ -37,49 +37,49 @@ public final class RepairDecider {
  * @param load the calling task's view of the in-flight repairs
  */
     public RepairDecision decide(
-            ChunkId chunk, RepairRow row, RepairCluster cluster, RepairShare load, long nowMs) {
-        ChunkSurvey survey = row.survey();
-        if (row.missing().isEmpty() && row.leaving().isEmpty()) {
-            return new Rest(Why.WHOLE);
+            ChunkId chunk, RepairRow row, RepairCluster cluster, TaskRepairLoad load, long nowMs) {
+        ChunkLayout survey = row.layout();
+        if (row.missing().isEmpty() && row.draining().isEmpty()) {
+            return new Idle(IdleReason.HEALTHY);
         }
-        if (!Urgency.isAny(row)) {
-            return new Rest(Why.LOST);
+        if (!Urgency.isActionable(row)) {
+            return new Idle(IdleReason.LOST);
         }
-        RepairScheduled underWay = row.underWay();
-        if (underWay != null) {
-            return new Wait(Why.UNDER_WAY, underWay.leaseEndMs());
+        RepairScheduled inFlight = row.inFlight();
+        if (inFlight != null) {
+            return new Wait(IdleReason.IN_FLIGHT, inFlight.leaseEndMs());
         }
         if (row.notBeforeMs() > nowMs) {
-            return new Wait(Why.PAUSE, row.notBeforeMs());
+            return new Wait(IdleReason.BACKOFF, row.notBeforeMs());
         }
         Urgency urgency = Urgency.of(row);
         long graceEndMs = row.sinceMs() + limits.graceMs();
         List<Integer> wanted =
                 switch (urgency) {
                     case LAST, URGENT, SOON -> row.rebuildable();
-                    case PATIENT -> graceEndMs <= nowMs ? row.missing() : goneForGood(row, cluster);
-                    case MOVE -> row.leaving();
+                    case PATIENT -> graceEndMs <= nowMs ? row.missing() : permanentlyMissing(row, cluster);
+                    case MOVE -> row.draining();
                 };
         if (wanted.isEmpty()) {
-            return new Wait(Why.GRACE, graceEndMs);
+            return new Wait(IdleReason.GRACE, graceEndMs);
         }
-        if (!load.hasRoom(urgency, survey, wanted, nowMs)) {
-            return new Wait(Why.BUDGET, nowMs);
+        if (!load.hasCapacity(urgency, survey, wanted, nowMs)) {
+            return new Wait(IdleReason.BUDGET, nowMs);
         }
-        RepairTargets free =
+        RepairTargets targetChooser =
                 urgency == Urgency.MOVE
-                        ? RepairTargets.ofLeaving(chunk, survey, row.leaving(), cluster)
+                        ? RepairTargets.ofMoving(chunk, survey, row.draining(), cluster)
                         : RepairTargets.ofMissing(chunk, survey, row.missing(), cluster);
         List<ShardTarget> targets =
-                free.choose(
+                targetChooser.choose(
                         wanted,
-                        row.failed(),
-                        load.nodesWithRoom(urgency, survey, wanted, cluster),
+                        row.failedNodes(),
+                        load.nodesWithCapacity(urgency, survey, wanted, cluster),
                         urgency.rank() >= Urgency.PATIENT.rank());
         if (targets.isEmpty()) {
-            return free.choose(wanted, row.failed(), _ -> true, false).isEmpty()
-                    ? new Wait(Why.NO_TARGET, nowMs + limits.noTargetMs(nowMs - row.sinceMs()))
-                    : new Wait(Why.NODE_BUDGET, nowMs + BUSY_MS);
+            return targetChooser.choose(wanted, row.failedNodes(), _ -> true, false).isEmpty()
+                    ? new Wait(IdleReason.NO_TARGET, nowMs + limits.noTargetMs(nowMs - row.sinceMs()))
+                    : new Wait(IdleReason.NODE_BUDGET, nowMs + BUSY_RETRY_MS);
         }
         return new Send(
                 RepairScheduled.of(
@@ -93,21 +93,21 @@ public final class RepairDecider {
 
     private static String reason(RepairRow row, RepairCluster cluster) {
         if (!row.missing().isEmpty()) {
-            return row.leftCount() + " of " + row.survey().scheme().totalShards() + " shards available";
+            return row.availableCount() + " of " + row.layout().scheme().totalShards() + " shards available";
         }
         boolean isReplaced =
-                row.survey().holders().stream()
-                        .filter(holder -> row.leaving().contains(holder.index()))
+                row.layout().holders().stream()
+                        .filter(holder -> row.draining().contains(holder.index()))
                         .anyMatch(holder -> cluster.successor(holder.node()).isPresent());
         if (isReplaced) {
             return "on a node that is being replaced";
         }
         boolean isDrained =
-                row.survey().holders().stream()
-                        .filter(holder -> row.leaving().contains(holder.index()))
+                row.layout().holders().stream()
+                        .filter(holder -> row.draining().contains(holder.index()))
                         .anyMatch(holder ->
                                 cluster.node(holder.node())
-                                        .filter(NodeInfo::isLeaving)
+                                        .filter(NodeInfo::isDraining)
                                         .isPresent());
         return isDrained ? "on draining nodes only" : "rebalancing move";
     }
@@ -115,10 +115,10 @@ public final class RepairDecider {
     /**
  * Returns the missing shards that no returning node can bring back.
  */
-    private static List<Integer> goneForGood(RepairRow row, RepairCluster cluster) {
+    private static List<Integer> permanentlyMissing(RepairRow row, RepairCluster cluster) {
         return row.missing().stream()
                 .filter(index ->
-                        row.survey().holders().stream()
+                        row.layout().holders().stream()
                                 .noneMatch(holder -> mayComeBack(holder, index, cluster)))
                 .toList();
     }

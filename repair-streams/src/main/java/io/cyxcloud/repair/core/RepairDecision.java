@@ -15,21 +15,21 @@ public sealed interface RepairDecision {
  * Do nothing yet.
  * @param untilMs when to decide again, Unix ms
  */
-    record Wait(Why why, long untilMs) implements RepairDecision {}
+    record Wait(IdleReason reason, long untilMs) implements RepairDecision {}
 
     /**
  * Do nothing until the next event for the chunk.
  */
-    record Rest(Why why) implements RepairDecision {}
+    record Idle(IdleReason reason) implements RepairDecision {}
 
     /**
  * The reason why no command is sent.
  */
-    enum Why {
+    enum IdleReason {
         /**
  * No shard is missing or needs to move.
  */
-        WHOLE,
+        HEALTHY,
         /**
  * The available shards cannot be decoded. Only a returning node can help.
  */
@@ -37,11 +37,11 @@ public sealed interface RepairDecision {
         /**
  * A command is in flight and its lease has not expired.
  */
-        UNDER_WAY,
+        IN_FLIGHT,
         /**
  * The backoff after the last attempt has not elapsed.
  */
-        PAUSE,
+        BACKOFF,
         /**
  * The failed nodes are still within their grace period.
  */

@@ -7,8 +7,8 @@ import io.cyxcloud.events.chunk.ChunkEvent.ChunkLost;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkReleased;
 import io.cyxcloud.events.chunk.ChunkEvent.QuorumMissing;
 import io.cyxcloud.events.chunk.ChunkEvent.QuorumSatisfied;
-import io.cyxcloud.events.chunk.ChunkEvent.ShardsLeaving;
-import io.cyxcloud.events.chunk.ChunkSurvey;
+import io.cyxcloud.events.chunk.ChunkEvent.ShardsDraining;
+import io.cyxcloud.events.chunk.ChunkLayout;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.RepairEvent;
 import io.cyxcloud.events.repair.RepairEvent.RepairCancelled;
@@ -39,43 +39,43 @@ public final class RepairFold {
 
     /**
  * Applies a chunk event.
- * @param toldMs the event's timestamp, by the producer's clock
+ * @param eventMs the event's timestamp, by the producer's clock
  */
     public static @Nullable RepairRow apply(
-            @Nullable RepairRow row, ChunkEvent event, long toldMs, long nowMs) {
+            @Nullable RepairRow row, ChunkEvent event, long eventMs, long nowMs) {
         return switch (event) {
             case ChunkComplete _, ChunkReleased _ -> null;
             case ChunkDegraded degraded -> {
-                ChunkSurvey survey = degraded.survey();
+                ChunkLayout survey = degraded.layout();
                 if (survey == null) {
                     yield row;
                 }
                 if (degraded.missing().isEmpty()) {
                     yield null;
                 }
-                long sinceMs = Math.min(toldMs, nowMs); // a producer clock that is ahead must not delay the repair
+                long sinceMs = Math.min(eventMs, nowMs); // a producer clock that is ahead must not delay the repair
                 yield row == null
                         ? RepairRow.of(
-                                degraded.missing(), degraded.leftCount(), survey, sinceMs, nowMs)
-                        : row.withWord(
-                                degraded.missing(), degraded.leftCount(), survey, sinceMs, nowMs);
+                                degraded.missing(), degraded.availableCount(), survey, sinceMs, nowMs)
+                        : row.withHealth(
+                                degraded.missing(), degraded.availableCount(), survey, sinceMs, nowMs);
             }
-            case ShardsLeaving said -> leaving(row, said, Math.min(toldMs, nowMs), nowMs);
+            case ShardsDraining drainEvent -> applyDraining(row, drainEvent, Math.min(eventMs, nowMs), nowMs);
             case ChunkLost _, QuorumSatisfied _, QuorumMissing _ -> row;
         };
     }
 
-    private static @Nullable RepairRow leaving(
-            @Nullable RepairRow row, ShardsLeaving said, long sinceMs, long nowMs) {
+    private static @Nullable RepairRow applyDraining(
+            @Nullable RepairRow row, ShardsDraining drainEvent, long sinceMs, long nowMs) {
         boolean isNothingMissing = row == null || row.missing().isEmpty();
-        if (said.leaving().isEmpty() && isNothingMissing) {
+        if (drainEvent.draining().isEmpty() && isNothingMissing) {
             return null;
         }
         RepairRow before =
                 row == null
-                        ? RepairRow.of(List.of(), said.leftCount(), said.survey(), sinceMs, nowMs)
+                        ? RepairRow.of(List.of(), drainEvent.availableCount(), drainEvent.layout(), sinceMs, nowMs)
                         : row;
-        return before.withLeaving(said.leaving(), said.leftCount(), said.survey(), nowMs);
+        return before.withDraining(drainEvent.draining(), drainEvent.availableCount(), drainEvent.layout(), nowMs);
     }
 
     /**
@@ -84,9 +84,9 @@ public final class RepairFold {
     public static RepairRow apply(
             RepairRow row, RepairEvent event, RepairLimits limits, long nowMs) {
         return switch (event) {
-            case ShardRelocated moved -> answered(row, event, moved.to(), 0, false, limits, nowMs);
+            case ShardRelocated moved -> applyOutcome(row, event, moved.to(), 0, false, limits, nowMs);
             case RepairCancelled cancelled ->
-                    answered(
+                    applyOutcome(
                             row,
                             event,
                             cancelled.target(),
@@ -95,7 +95,7 @@ public final class RepairFold {
                             limits,
                             nowMs);
             case RepairFailed failed ->
-                    answered(row, event, failed.target(), failed.attempt(), true, limits, nowMs);
+                    applyOutcome(row, event, failed.target(), failed.attempt(), true, limits, nowMs);
         };
     }
 
@@ -104,8 +104,8 @@ public final class RepairFold {
  */
     public static RepairRow withoutFutureTimes(RepairRow row, RepairLimits limits, long nowMs) {
         long waitMsMax =
-                Math.max(limits.graceMs(), Math.max(limits.leaseMs(), limits.pauseMsMax()));
-        RepairScheduled command = row.underWay();
+                Math.max(limits.graceMs(), Math.max(limits.leaseMs(), limits.backoffMsMax()));
+        RepairScheduled command = row.inFlight();
         long latestMs =
                 Math.max(
                         Math.max(row.dueMs(), row.notBeforeMs()),
@@ -115,34 +115,34 @@ public final class RepairFold {
         }
         return RepairRow.of(
                         row.missing(),
-                        row.leftCount(),
-                        row.survey(),
+                        row.availableCount(),
+                        row.layout(),
                         Math.min(row.sinceMs(), nowMs),
                         nowMs)
-                .withLeaving(row.leaving(), row.leftCount(), row.survey(), nowMs);
+                .withDraining(row.draining(), row.availableCount(), row.layout(), nowMs);
     }
 
     /**
  * Ends the in-flight command after its lease expired. Targets without an outcome count as failed.
  */
-    public static RepairRow leaseEnded(RepairRow row, RepairLimits limits, long nowMs) {
-        RepairScheduled command = row.underWay();
+    public static RepairRow expireLease(RepairRow row, RepairLimits limits, long nowMs) {
+        RepairScheduled command = row.inFlight();
         if (command == null) {
             return row;
         }
-        List<NodeId> failed = new ArrayList<>(row.failed());
+        List<NodeId> failed = new ArrayList<>(row.failedNodes());
         for (ShardTarget target : command.targets()) {
-            if (!row.answered().contains(target.index())) {
+            if (!row.finishedShards().contains(target.index())) {
                 failed.add(target.node());
             }
         }
-        return ended(row, failed, limits, nowMs);
+        return finishAttempt(row, failed, limits, nowMs);
     }
 
     /**
  * Records the outcome for one shard. {@code attempt} is 0 if the event does not carry it.
  */
-    private static RepairRow answered(
+    private static RepairRow applyOutcome(
             RepairRow row,
             RepairEvent event,
             NodeId node,
@@ -150,36 +150,36 @@ public final class RepairFold {
             boolean didFail,
             RepairLimits limits,
             long nowMs) {
-        RepairScheduled command = row.underWay();
+        RepairScheduled command = row.inFlight();
         ShardTarget target = new ShardTarget(event.shard().index(), node);
         if (command == null
                 || (attempt != 0 && attempt != command.attempt())
                 || !command.targets().contains(target)
-                || row.answered().contains(target.index())) {
+                || row.finishedShards().contains(target.index())) {
             return row;
         }
-        List<NodeId> failed = new ArrayList<>(row.failed());
+        List<NodeId> failed = new ArrayList<>(row.failedNodes());
         failed.remove(node);
         if (didFail) {
             failed.add(node);
         }
-        List<Integer> answered = new ArrayList<>(row.answered());
-        answered.add(target.index());
-        return answered.size() < command.targets().size()
-                ? row.withAnswered(answered, failed)
-                : ended(row, failed, limits, nowMs);
+        List<Integer> completed = new ArrayList<>(row.finishedShards());
+        completed.add(target.index());
+        return completed.size() < command.targets().size()
+                ? row.withFinishedShards(completed, failed)
+                : finishAttempt(row, failed, limits, nowMs);
     }
 
     /**
  * Ends the attempt and starts a backoff. The backoff also follows a success, because the chunk would otherwise be rebuilt again before the nodes' acknowledgements arrive. It grows with each attempt that restores no shard, whatever the agent reported.
  */
-    private static RepairRow ended(
+    private static RepairRow finishAttempt(
             RepairRow row, List<NodeId> failed, RepairLimits limits, long nowMs) {
-        long pausedUntilMs = nowMs + limits.pauseMsAfter(row.attempts());
+        long backoffEndMs = nowMs + limits.backoffMsAfter(row.attempts());
         List<NodeId> last = failed.stream().distinct().toList();
         return row.withEnded(
                 last.subList(Math.max(0, last.size() - FAILED_NODES_MAX), last.size()),
-                pausedUntilMs,
-                pausedUntilMs);
+                backoffEndMs,
+                backoffEndMs);
     }
 }

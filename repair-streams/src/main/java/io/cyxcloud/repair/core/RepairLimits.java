@@ -4,12 +4,12 @@ package io.cyxcloud.repair.core;
  * Timing of repairs and their retries, in milliseconds.
  * @param graceMs time that a failed node has to return while the urgency is {@link Urgency#PATIENT}
  * @param leaseMs time after which a command without an outcome is retried
- * @param pauseMs backoff after the first failed attempt; doubles with each further one
- * @param pauseMsMax upper bound of the backoff; a repair is never abandoned
+ * @param backoffMs backoff after the first failed attempt; doubles with each further one
+ * @param backoffMsMax upper bound of the backoff; a repair is never abandoned
  * @param noTargetMs initial retry delay when no node can accept a shard
  */
 public record RepairLimits(
-        long graceMs, long leaseMs, long pauseMs, long pauseMsMax, long noTargetMs) {
+        long graceMs, long leaseMs, long backoffMs, long backoffMsMax, long noTargetMs) {
     private static final long SECOND = 1_000;
     private static final long MINUTE = 60 * SECOND;
 
@@ -25,14 +25,14 @@ public record RepairLimits(
  */
     private static final long NO_TARGET_MS_MAX = 15 * MINUTE;
 
-    private static final int NO_TARGET_PARTS = 4;
+    private static final int NO_TARGET_AGE_DIVISOR = 4;
     private static final int DOUBLINGS_MAX = 30;
 
     public RepairLimits {
         if (graceMs < 0
                 || leaseMs < 1
-                || pauseMs < 1
-                || pauseMsMax < pauseMs
+                || backoffMs < 1
+                || backoffMsMax < backoffMs
                 || noTargetMs < 1
                 || noTargetMs > NO_TARGET_MS_MAX) {
             throw new IllegalArgumentException("repair timing limits are out of range: " + this);
@@ -51,14 +51,14 @@ public record RepairLimits(
  * @param ageMs how long the shards have been missing
  */
     public long noTargetMs(long ageMs) {
-        return Math.clamp(ageMs / NO_TARGET_PARTS, noTargetMs, NO_TARGET_MS_MAX);
+        return Math.clamp(ageMs / NO_TARGET_AGE_DIVISOR, noTargetMs, NO_TARGET_MS_MAX);
     }
 
     /**
  * Returns the backoff after this many consecutive attempts that restored no shard.
  */
-    public long pauseMsAfter(int attempts) {
+    public long backoffMsAfter(int attempts) {
         int doublings = Math.clamp(attempts - 1L, 0, DOUBLINGS_MAX);
-        return Math.min(pauseMsMax, pauseMs << doublings);
+        return Math.min(backoffMsMax, backoffMs << doublings);
     }
 }

@@ -1,13 +1,13 @@
 package io.cyxcloud.repair.core;
 
-import io.cyxcloud.events.chunk.ChunkSurvey;
+import io.cyxcloud.events.chunk.ChunkLayout;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
 import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.state.ShardHolder;
 import io.cyxcloud.events.state.ShardState;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.repair.core.pace.Pace;
+import io.cyxcloud.repair.core.pace.BackgroundThrottle;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,56 +24,56 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RepairLoad {
     private final RepairBudget budget;
-    private final Supplier<Pace> pace;
-    private final Map<ChunkId, Taken> repairs = new HashMap<>();
+    private final Supplier<BackgroundThrottle> throttle;
+    private final Map<ChunkId, Reservation> repairs = new HashMap<>();
     private final Map<NodeId, Integer> countByNode = new HashMap<>();
     private final Map<NodeId, Long> bytesByNode = new HashMap<>();
     private final Map<String, Long> bytesByDatacenter = new HashMap<>();
-    private final Map<RepairShare, Urgency> refused = new HashMap<>();
+    private final Map<TaskRepairLoad, Urgency> blockedByTask = new HashMap<>();
     private long bytes;
 
     /**
  * The budget reserved by one in-flight repair.
- * @param arriving bytes that each datacenter receives from others
+ * @param inboundBytes bytes that each datacenter receives from others
  */
-    private record Taken(
-            List<ShardTarget> targets, long shardBytes, long bytes, Map<String, Long> arriving) {}
+    private record Reservation(
+            List<ShardTarget> targets, long shardBytes, long bytes, Map<String, Long> inboundBytes) {}
 
     /**
  * Creates a tracker with no repairs in flight.
- * @param pace supplies the throttle that protects gateway reads; called for each decision
+ * @param throttle supplies the throttle that protects gateway reads; called for each decision
  */
-    public RepairLoad(RepairBudget budget, Supplier<Pace> pace) {
+    public RepairLoad(RepairBudget budget, Supplier<BackgroundThrottle> throttle) {
         this.budget = budget;
-        this.pace = pace;
+        this.throttle = throttle;
     }
 
     /**
  * Creates an unthrottled tracker.
  */
     public RepairLoad(RepairBudget budget) {
-        this(budget, () -> Pace.FULL);
+        this(budget, () -> BackgroundThrottle.FULL);
     }
 
     /**
  * Returns whether the process-wide budget allows the task to repair these shards.
  */
-    boolean hasRoom(
-            RepairShare task,
+    boolean hasCapacity(
+            TaskRepairLoad task,
             Urgency urgency,
-            ChunkSurvey survey,
+            ChunkLayout survey,
             List<Integer> shards,
             long nowMs) {
-        boolean goesBefore =
-                refused.entrySet().stream()
+        boolean hasPriority =
+                blockedByTask.entrySet().stream()
                         .allMatch(other ->
                                 other.getKey() == task
                                         || urgency.rank() <= other.getValue().rank());
-        return goesBefore && hasRoom(urgency, survey, shards, nowMs);
+        return hasPriority && hasCapacity(urgency, survey, shards, nowMs);
     }
 
-    private boolean hasRoom(Urgency urgency, ChunkSurvey survey, List<Integer> shards, long nowMs) {
-        return repairs.size() < budget.repairsMax(urgency, pace.get(), nowMs)
+    private boolean hasCapacity(Urgency urgency, ChunkLayout survey, List<Integer> shards, long nowMs) {
+        return repairs.size() < budget.repairsMax(urgency, throttle.get(), nowMs)
                 && (repairs.isEmpty()
                         || bytes + bytesOf(survey, shards) <= budget.bytesMax(urgency));
     }
@@ -81,50 +81,50 @@ public final class RepairLoad {
     /**
  * Records the urgency of the task's chunk that is waiting for budget, or null if none is known.
  */
-    void refused(RepairShare task, @Nullable Urgency urgency) {
+    void setBlocked(TaskRepairLoad task, @Nullable Urgency urgency) {
         if (urgency == null) {
-            refused.remove(task);
+            blockedByTask.remove(task);
         } else {
-            refused.put(task, urgency);
+            blockedByTask.put(task, urgency);
         }
     }
 
     /**
  * Returns a predicate for nodes that can accept another shard and whose datacenter can receive its source shards. It caches per datacenter, so use it for one decision on one thread.
  */
-    Predicate<NodeId> nodesWithRoom(
-            Urgency urgency, ChunkSurvey survey, List<Integer> shards, RepairCluster cluster) {
+    Predicate<NodeId> nodesWithCapacity(
+            Urgency urgency, ChunkLayout survey, List<Integer> shards, RepairCluster cluster) {
         Map<String, Boolean> links = new HashMap<>();
         return node ->
-                hasRoom(node, urgency, survey)
+                hasCapacity(node, urgency, survey)
                         && links.computeIfAbsent(
                                 cluster.datacenter(node),
-                                there -> hasLink(there, survey, shards, cluster));
+                                there -> hasLinkCapacity(there, survey, shards, cluster));
     }
 
-    private boolean hasRoom(NodeId node, Urgency urgency, ChunkSurvey survey) {
+    private boolean hasCapacity(NodeId node, Urgency urgency, ChunkLayout survey) {
         int count = countByNode.getOrDefault(node, 0);
         return count == 0
-                || (count < budget.repairsPerNodeMax(urgency, pace.get(), node)
+                || (count < budget.repairsPerNodeMax(urgency, throttle.get(), node)
                         && bytesByNode.getOrDefault(node, 0L) + survey.shardSizeBytes()
                                 <= budget.bytesPerNodeMax());
     }
 
-    private boolean hasLink(
-            String datacenter, ChunkSurvey survey, List<Integer> shards, RepairCluster cluster) {
-        long arriving = bytesByDatacenter.getOrDefault(datacenter, 0L);
-        return arriving == 0
-                || arriving + arriving(datacenter, survey, shards, cluster)
+    private boolean hasLinkCapacity(
+            String datacenter, ChunkLayout survey, List<Integer> shards, RepairCluster cluster) {
+        long inboundBytes = bytesByDatacenter.getOrDefault(datacenter, 0L);
+        return inboundBytes == 0
+                || inboundBytes + inboundBytes(datacenter, survey, shards, cluster)
                         <= budget.bytesPerLinkMax();
     }
 
-    void begin(RepairScheduled command, ChunkSurvey survey, RepairCluster cluster) {
+    void begin(RepairScheduled command, ChunkLayout survey, RepairCluster cluster) {
         ChunkId chunk = command.shard().chunk();
         end(chunk);
         List<ShardTarget> targets = command.targets();
         List<Integer> shards = targets.stream().map(ShardTarget::index).toList();
-        Taken taken =
-                new Taken(
+        Reservation reservation =
+                new Reservation(
                         targets,
                         survey.shardSizeBytes(),
                         bytesOf(survey, shards),
@@ -135,13 +135,13 @@ public final class RepairLoad {
                                         Collectors.toMap(
                                                 there -> there,
                                                 there ->
-                                                        arriving(there, survey, shards, cluster))));
-        repairs.put(chunk, taken);
-        bytes += taken.bytes();
-        taken.arriving().forEach((there, more) -> bytesByDatacenter.merge(there, more, Long::sum));
+                                                        inboundBytes(there, survey, shards, cluster))));
+        repairs.put(chunk, reservation);
+        bytes += reservation.bytes();
+        reservation.inboundBytes().forEach((there, more) -> bytesByDatacenter.merge(there, more, Long::sum));
         for (ShardTarget target : targets) {
             countByNode.merge(target.node(), 1, Integer::sum);
-            bytesByNode.merge(target.node(), taken.shardBytes(), Long::sum);
+            bytesByNode.merge(target.node(), reservation.shardBytes(), Long::sum);
         }
     }
 
@@ -149,21 +149,21 @@ public final class RepairLoad {
  * Releases the chunk's reservation, if it has one.
  */
     void end(ChunkId chunk) {
-        Taken taken = repairs.remove(chunk);
-        if (taken == null) {
+        Reservation reservation = repairs.remove(chunk);
+        if (reservation == null) {
             return;
         }
-        bytes -= taken.bytes();
-        taken.arriving()
+        bytes -= reservation.bytes();
+        reservation.inboundBytes()
                 .forEach((there, less) ->
                         bytesByDatacenter.compute(
                                 there, (_, sum) -> sum == null || sum <= less ? null : sum - less));
-        for (ShardTarget target : taken.targets()) {
+        for (ShardTarget target : reservation.targets()) {
             if (countByNode.merge(target.node(), -1, Integer::sum) == 0) {
                 countByNode.remove(target.node());
                 bytesByNode.remove(target.node());
             } else {
-                bytesByNode.merge(target.node(), -taken.shardBytes(), Long::sum);
+                bytesByNode.merge(target.node(), -reservation.shardBytes(), Long::sum);
             }
         }
     }
@@ -178,8 +178,8 @@ public final class RepairLoad {
     /**
  * Returns the bytes read from other datacenters, assuming that local shards are read first.
  */
-    private static long arriving(
-            String datacenter, ChunkSurvey survey, List<Integer> shards, RepairCluster cluster) {
+    private static long inboundBytes(
+            String datacenter, ChunkLayout survey, List<Integer> shards, RepairCluster cluster) {
         Set<Integer> there =
                 survey.holders().stream()
                         .filter(holder -> holder.state() == ShardState.STORED)
@@ -194,7 +194,7 @@ public final class RepairLoad {
     /**
  * Returns the bytes read and written, assuming that no other shard is missing.
  */
-    private static long bytesOf(ChunkSurvey survey, List<Integer> shards) {
+    private static long bytesOf(ChunkLayout survey, List<Integer> shards) {
         return (long) survey.shardSizeBytes()
                 * (survey.scheme().shardsRead(shards) + shards.size());
     }

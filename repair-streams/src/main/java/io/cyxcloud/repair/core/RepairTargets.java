@@ -1,6 +1,6 @@
 package io.cyxcloud.repair.core;
 
-import io.cyxcloud.events.chunk.ChunkSurvey;
+import io.cyxcloud.events.chunk.ChunkLayout;
 import io.cyxcloud.events.repair.ShardTarget;
 import io.cyxcloud.events.state.ShardHolder;
 import io.cyxcloud.events.state.ShardState;
@@ -31,12 +31,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class RepairTargets {
     private final ChunkId chunk;
-    private final ChunkSurvey survey;
+    private final ChunkLayout survey;
     private final RepairCluster cluster;
     private final StorageClass rules;
-    private final Set<NodeId> taken = new HashSet<>();
+    private final Set<NodeId> occupied = new HashSet<>();
     private final Set<NodeId> spare = new HashSet<>();
-    private final Set<NodeId> closed = new HashSet<>();
+    private final Set<NodeId> excluded = new HashSet<>();
     private final Map<String, Integer> countByDatacenter = new HashMap<>();
     private final Map<String, Integer> countByRack = new HashMap<>();
     private @Nullable List<NodeInfo> preferred;
@@ -44,25 +44,25 @@ final class RepairTargets {
     /**
  * Counts the existing copies.
  * @param wanted shards that are missing, or that must move and so do not count on their current node; all others are available or being written
- * @param leave true if the wanted shards must move, false if they are missing
+ * @param isMove true if the wanted shards must move, false if they are missing
  */
     private RepairTargets(
             ChunkId chunk,
-            ChunkSurvey survey,
+            ChunkLayout survey,
             List<Integer> wanted,
-            boolean leave,
+            boolean isMove,
             RepairCluster cluster) {
         this.chunk = chunk;
         this.survey = survey;
         this.cluster = cluster;
-        this.rules = survey.rules();
+        this.rules = survey.placementRules();
         List<ShardHolder> counted = new ArrayList<>();
         for (ShardHolder holder : survey.holders()) {
-            boolean leaves = leave && isStored(holder) && wanted.contains(holder.index());
-            if (leaves || holder.retired()) {
-                closed.add(holder.node());
+            boolean isMoving = isMove && isStored(holder) && wanted.contains(holder.index());
+            if (isMoving || holder.retired()) {
+                excluded.add(holder.node());
             }
-            if (!leaves) {
+            if (!isMoving) {
                 counted.add(holder);
             }
         }
@@ -71,23 +71,23 @@ final class RepairTargets {
         copies.values().stream().filter(nodes -> nodes.size() == 1).forEach(this::count);
         copies.values().stream().filter(nodes -> nodes.size() > 1).forEach(this::count);
         copies.values().forEach(nodes -> nodes.forEach(node -> spare.add(node.id())));
-        spare.removeAll(taken);
+        spare.removeAll(occupied);
     }
 
     /**
  * Returns a chooser for shards that have no available copy.
  */
     static RepairTargets ofMissing(
-            ChunkId chunk, ChunkSurvey survey, List<Integer> missing, RepairCluster cluster) {
+            ChunkId chunk, ChunkLayout survey, List<Integer> missing, RepairCluster cluster) {
         return new RepairTargets(chunk, survey, missing, false, cluster);
     }
 
     /**
  * Returns a chooser for shards that must move off their nodes.
  */
-    static RepairTargets ofLeaving(
-            ChunkId chunk, ChunkSurvey survey, List<Integer> leaving, RepairCluster cluster) {
-        return new RepairTargets(chunk, survey, leaving, true, cluster);
+    static RepairTargets ofMoving(
+            ChunkId chunk, ChunkLayout survey, List<Integer> moving, RepairCluster cluster) {
+        return new RepairTargets(chunk, survey, moving, true, cluster);
     }
 
     /**
@@ -100,8 +100,8 @@ final class RepairTargets {
             boolean isStored = isStored(holder);
             if (isStored || (isAwaited(holder) && !missing.contains(holder.index()))) {
                 cluster.node(holder.node())
-                        .filter(node -> node.health().keepsShards())
-                        .filter(node -> !node.isLeaving() || !missing.contains(holder.index()))
+                        .filter(node -> node.health().shardsAvailable())
+                        .filter(node -> !node.isDraining() || !missing.contains(holder.index()))
                         .ifPresent(node ->
                                 (isStored ? copies : awaited)
                                         .computeIfAbsent(holder.index(), _ -> new ArrayList<>())
@@ -118,24 +118,24 @@ final class RepairTargets {
     private void count(List<NodeInfo> nodes) {
         nodes.stream()
                 .min(
-                        Comparator.comparing((NodeInfo node) -> taken.contains(node.id()))
+                        Comparator.comparing((NodeInfo node) -> occupied.contains(node.id()))
                                 .thenComparingInt(this::shardsInDatacenter))
-                .ifPresent(this::take);
+                .ifPresent(this::occupy);
     }
 
     /**
  * Returns a target for each shard that has an eligible node.
  * @param avoided nodes that failed recently; used only if there is no other
- * @param hasRoom tests whether a node can accept a shard now
- * @param waits whether a shard waits for a busy replacement node instead of going elsewhere
+ * @param hasCapacity tests whether a node can accept a shard now
+ * @param waitForSuccessor whether a shard waits for a busy replacement node instead of going elsewhere
  */
     List<ShardTarget> choose(
             List<Integer> indexes,
             Collection<NodeId> avoided,
-            Predicate<NodeId> hasRoom,
-            boolean waits) {
+            Predicate<NodeId> hasCapacity,
+            boolean waitForSuccessor) {
         Map<Integer, NodeId> targets = new TreeMap<>();
-        Predicate<NodeInfo> free = node -> isFree(node) && hasRoom.test(node.id());
+        Predicate<NodeInfo> free = node -> isFree(node) && hasCapacity.test(node.id());
         Predicate<NodeInfo> good = free.and(node -> !avoided.contains(node.id()));
         Predicate<NodeInfo> best = good.and(node -> !spare.contains(node.id()));
         Set<Integer> waiting = new HashSet<>();
@@ -144,29 +144,29 @@ final class RepairTargets {
                     .filter(node -> isFree(node) && !avoided.contains(node.id()))
                     .findFirst()
                     .ifPresent(node -> {
-                        if (hasRoom.test(node.id())) {
-                            give(targets, index, node);
-                        } else if (waits) {
+                        if (hasCapacity.test(node.id())) {
+                            assign(targets, index, node);
+                        } else if (waitForSuccessor) {
                             waiting.add(index);
                         }
                     });
         }
         for (int index : indexes) {
             if (!targets.containsKey(index) && !waiting.contains(index)) {
-                inPlace(index)
+                previousHolders(index)
                         .filter(best)
                         .findFirst()
-                        .ifPresent(node -> give(targets, index, node));
+                        .ifPresent(node -> assign(targets, index, node));
             }
         }
         for (int index : indexes) {
             if (!targets.containsKey(index) && !waiting.contains(index)) {
                 elsewhere(best)
-                        .or(() -> inPlace(index).filter(good).findFirst())
+                        .or(() -> previousHolders(index).filter(good).findFirst())
                         .or(() -> elsewhere(good))
-                        .or(() -> inPlace(index).filter(free).findFirst())
+                        .or(() -> previousHolders(index).filter(free).findFirst())
                         .or(() -> elsewhere(free))
-                        .ifPresent(node -> give(targets, index, node));
+                        .ifPresent(node -> assign(targets, index, node));
             }
         }
         return targets.entrySet().stream()
@@ -174,8 +174,8 @@ final class RepairTargets {
                 .toList();
     }
 
-    private void give(Map<Integer, NodeId> targets, int index, NodeInfo node) {
-        take(node);
+    private void assign(Map<Integer, NodeId> targets, int index, NodeInfo node) {
+        occupy(node);
         targets.put(index, node.id());
     }
 
@@ -191,7 +191,7 @@ final class RepairTargets {
     /**
  * Returns the nodes that held the shard or were assigned to it.
  */
-    private Stream<NodeInfo> inPlace(int index) {
+    private Stream<NodeInfo> previousHolders(int index) {
         return survey.holders().stream()
                 .filter(holder -> holder.index() == index)
                 .filter(holder -> isAwaited(holder) || holder.state() != ShardState.NOT_SEEN)
@@ -222,9 +222,9 @@ final class RepairTargets {
     }
 
     private boolean isFree(NodeInfo node) {
-        return node.health().takesShards()
-                && !taken.contains(node.id())
-                && !closed.contains(node.id())
+        return node.health().acceptsShards()
+                && !occupied.contains(node.id())
+                && !excluded.contains(node.id())
                 && rules.allows(node.location().datacenter())
                 && shardsInDatacenter(node) < cluster.perDatacenterMax(rules);
     }
@@ -240,8 +240,8 @@ final class RepairTargets {
     /**
  * Counts one shard on the node. A node with the only copies of two shards is counted twice.
  */
-    private void take(NodeInfo node) {
-        taken.add(node.id());
+    private void occupy(NodeInfo node) {
+        occupied.add(node.id());
         countByDatacenter.merge(node.location().datacenter(), 1, Integer::sum);
         countByRack.merge(node.location().toString(), 1, Integer::sum);
     }

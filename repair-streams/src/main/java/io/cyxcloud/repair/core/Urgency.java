@@ -45,29 +45,29 @@ public enum Urgency {
     /**
  * Returns whether any shard of the chunk can be rebuilt or moved.
  */
-    public static boolean isAny(RepairRow row) {
-        return row.survey().scheme().isDecodable(row.left()) || !row.rebuildable().isEmpty();
+    public static boolean isActionable(RepairRow row) {
+        return row.layout().scheme().isDecodable(row.availableShards()) || !row.rebuildable().isEmpty();
     }
 
     /**
- * Returns the urgency of a chunk for which {@link #isAny} holds.
+ * Returns the urgency of a chunk for which {@link #isActionable} holds.
  */
     public static Urgency of(RepairRow row) {
         if (row.missing().isEmpty()) {
             return MOVE;
         }
-        BitSet left = row.left();
-        RedundancyScheme scheme = row.survey().scheme();
-        return scheme.isDecodable(left) ? of(scheme, left) : SOON;
+        BitSet available = row.availableShards();
+        RedundancyScheme scheme = row.layout().scheme();
+        return scheme.isDecodable(available) ? of(scheme, available) : SOON;
     }
 
     /**
  * Returns the urgency of a decodable chunk, given the indexes of its available shards.
  */
-    public static Urgency of(RedundancyScheme scheme, BitSet left) {
-        int survived = scheme.lossesSurvived(left);
+    public static Urgency of(RedundancyScheme scheme, BitSet available) {
+        int survived = scheme.lossesSurvived(available);
         if (survived < 0) {
-            throw new IllegalArgumentException("cannot rebuild from the available shards " + left);
+            throw new IllegalArgumentException("cannot rebuild from the available shards " + available);
         }
         if (survived == 0) {
             return LAST;

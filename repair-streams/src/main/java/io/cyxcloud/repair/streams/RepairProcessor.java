@@ -14,14 +14,14 @@ import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.repair.core.RepairCluster;
 import io.cyxcloud.repair.core.RepairDecider;
 import io.cyxcloud.repair.core.RepairDecision;
-import io.cyxcloud.repair.core.RepairDecision.Rest;
+import io.cyxcloud.repair.core.RepairDecision.Idle;
 import io.cyxcloud.repair.core.RepairDecision.Send;
 import io.cyxcloud.repair.core.RepairDecision.Wait;
-import io.cyxcloud.repair.core.RepairDecision.Why;
+import io.cyxcloud.repair.core.RepairDecision.IdleReason;
 import io.cyxcloud.repair.core.RepairFold;
 import io.cyxcloud.repair.core.RepairLimits;
 import io.cyxcloud.repair.core.RepairLoad;
-import io.cyxcloud.repair.core.RepairShare;
+import io.cyxcloud.repair.core.TaskRepairLoad;
 import io.cyxcloud.repair.core.Urgency;
 import java.time.Duration;
 import java.util.List;
@@ -50,24 +50,24 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
     /**
  * Limit per urgency. A decision takes about 20 us.
  */
-    private static final int LOOKS_PER_TICK_MAX = 500;
+    private static final int DECISIONS_PER_TICK_MAX = 500;
 
     /**
  * One repair replaces the one that ended, but some candidates have to wait for a node.
  */
-    private static final int LOOKS_PER_END_MAX = 20;
+    private static final int DECISIONS_PER_COMPLETION_MAX = 20;
 
     private final RepairLimits limits;
     private final RepairDecider decider;
     private final RepairLoad load;
     private final Supplier<ClusterMap> map;
-    private final RepairShare share;
+    private final TaskRepairLoad taskLoad;
     private final RecordDecoder<ChunkEvent> chunkEvents;
     private final RecordDecoder<RepairEvent> repairEvents;
     private RepairCluster cluster = RepairCluster.over(ClusterMap.EMPTY);
     private ProcessorContext<byte[], byte[]> context;
     private RepairTable table;
-    private boolean hasEnded;
+    private boolean budgetFreed;
 
     @SuppressWarnings("NullAway.Init") // init() runs before process()
     RepairProcessor(
@@ -80,7 +80,7 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         this.limits = limits;
         this.decider = new RepairDecider(limits);
         this.load = load;
-        this.share = new RepairShare(load);
+        this.taskLoad = new TaskRepairLoad(load);
         this.map = map;
     }
 
@@ -90,7 +90,7 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         context = taskContext;
         table = new RepairTable(store);
         cluster = RepairCluster.over(map.get());
-        forget(); // the same instance is initialized again after an aborted transaction
+        releaseReservations(); // the same instance is initialized again after an aborted transaction
         table.forEach((chunk, row) -> resume(chunk, row, taskContext.currentSystemTimeMs()));
         var _ = taskContext.schedule(TICK, PunctuationType.WALL_CLOCK_TIME, this::tick);
     }
@@ -105,18 +105,18 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         } else {
             read(repairEvents, record, at).ifPresent(event -> fold(event, nowMs));
         }
-        if (hasEnded) {
-            begin(nowMs, LOOKS_PER_END_MAX);
+        if (budgetFreed) {
+            scheduleDue(nowMs, DECISIONS_PER_COMPLETION_MAX);
         }
     }
 
     private void resume(ChunkId chunk, RepairRow stored, long nowMs) {
         RepairRow row = RepairFold.withoutFutureTimes(stored, limits, nowMs);
         table.replace(chunk, stored, row);
-        RepairScheduled command = row.underWay();
+        RepairScheduled command = row.inFlight();
         if (command != null) {
             synchronized (load) {
-                share.begin(command, row.survey(), cluster);
+                taskLoad.begin(command, row.layout(), cluster);
             }
         }
     }
@@ -132,14 +132,14 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
 
     private void fold(ChunkEvent event, long timestampMs, long nowMs) {
         RepairRow before = table.find(event.chunk());
-        become(event.chunk(), before, RepairFold.apply(before, event, timestampMs, nowMs));
+        updateRow(event.chunk(), before, RepairFold.apply(before, event, timestampMs, nowMs));
     }
 
     private void fold(RepairEvent event, long nowMs) {
         ChunkId chunk = event.shard().chunk();
         RepairRow before = table.find(chunk);
         if (before != null) {
-            become(chunk, before, RepairFold.apply(before, event, limits, nowMs));
+            updateRow(chunk, before, RepairFold.apply(before, event, limits, nowMs));
         }
     }
 
@@ -148,20 +148,20 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
  */
     @Override
     public void close() {
-        forget();
+        releaseReservations();
     }
 
-    private void forget() {
+    private void releaseReservations() {
         synchronized (load) {
-            share.endAll();
+            taskLoad.endAll();
         }
     }
 
-    private void become(ChunkId chunk, @Nullable RepairRow before, @Nullable RepairRow after) {
+    private void updateRow(ChunkId chunk, @Nullable RepairRow before, @Nullable RepairRow after) {
         table.replace(chunk, before, after);
-        if (after == null || after.underWay() == null) {
+        if (after == null || after.inFlight() == null) {
             synchronized (load) {
-                hasEnded |= share.end(chunk);
+                budgetFreed |= taskLoad.end(chunk);
             }
         }
     }
@@ -171,23 +171,23 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         if (now.epoch() != cluster.epoch()) {
             cluster = RepairCluster.over(now);
         }
-        endOverdue(nowMs); // first, because expired commands may hold the whole budget
-        begin(nowMs, LOOKS_PER_TICK_MAX);
+        expireLeases(nowMs); // first, because expired commands may hold the whole budget
+        scheduleDue(nowMs, DECISIONS_PER_TICK_MAX);
     }
 
     /**
- * Decides on due chunks until the budget is exhausted, at most {@code looksMax} per urgency.
+ * Decides on due chunks until the budget is exhausted, at most {@code decisionsMax} per urgency.
  */
-    private void begin(long nowMs, int looksMax) {
-        hasEnded = false;
+    private void scheduleDue(long nowMs, int decisionsMax) {
+        budgetFreed = false;
         synchronized (load) {
-            share.beginRound();
+            taskLoad.beginRound();
         }
         for (Urgency urgency : Urgency.values()) {
-            for (ChunkId chunk : table.due(urgency, nowMs, looksMax)) {
-                if (look(chunk, nowMs)) {
+            for (ChunkId chunk : table.due(urgency, nowMs, decisionsMax)) {
+                if (decideAndApply(chunk, nowMs)) {
                     synchronized (load) {
-                        share.refused(urgency);
+                        taskLoad.setBlocked(urgency);
                     }
                     return; // less urgent chunks have no budget either
                 }
@@ -195,16 +195,16 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
         }
     }
 
-    private void endOverdue(long nowMs) {
+    private void expireLeases(long nowMs) {
         List<ChunkId> overdue;
         synchronized (load) {
-            overdue = share.overdue(nowMs);
+            overdue = taskLoad.overdue(nowMs);
         }
         for (ChunkId chunk : overdue) {
             RepairRow row = table.find(chunk);
             if (row != null) {
-                LOG.warn("lease of {} expired without an outcome", row.underWay());
-                become(chunk, row, RepairFold.leaseEnded(row, limits, nowMs));
+                LOG.warn("lease of {} expired without an outcome", row.inFlight());
+                updateRow(chunk, row, RepairFold.expireLease(row, limits, nowMs));
             }
         }
     }
@@ -212,31 +212,31 @@ final class RepairProcessor implements Processor<byte[], byte[], byte[], byte[]>
     /**
  * Decides on a chunk and applies the decision. Returns true if the chunk must wait for budget.
  */
-    private boolean look(ChunkId chunk, long nowMs) {
+    private boolean decideAndApply(ChunkId chunk, long nowMs) {
         RepairRow row = table.find(chunk);
         if (row == null) {
             return false;
         }
         RepairDecision decision;
         synchronized (load) {
-            decision = decider.decide(chunk, row, cluster, share, nowMs);
+            decision = decider.decide(chunk, row, cluster, taskLoad, nowMs);
             if (decision instanceof Send send) {
-                share.begin(send.command(), row.survey(), cluster);
+                taskLoad.begin(send.command(), row.layout(), cluster);
             }
         }
         switch (decision) {
             case Send(RepairScheduled command) -> {
-                become(chunk, row, row.withSent(command));
+                updateRow(chunk, row, row.withSent(command));
                 send(command, nowMs);
             }
-            case Wait(Why why, long untilMs) -> {
-                if (why == Why.BUDGET) {
+            case Wait(IdleReason reason, long untilMs) -> {
+                if (reason == IdleReason.BUDGET) {
                     return true; // the chunk stays due and keeps its position in the queue
                 }
-                become(chunk, row, row.withDue(untilMs));
+                updateRow(chunk, row, row.withDue(untilMs));
                 return false;
             }
-            case Rest _ -> become(chunk, row, row.withDue(0));
+            case Idle _ -> updateRow(chunk, row, row.withDue(0));
         }
         return false;
     }

@@ -109,7 +109,7 @@ final class RepairTable {
     }
 
     private static @Nullable Bytes dueKey(ChunkId chunk, RepairRow row) {
-        if (row.dueMs() <= 0 || !Urgency.isAny(row)) {
+        if (row.dueMs() <= 0 || !Urgency.isActionable(row)) {
             return null;
         }
         ByteBuffer prefix = duePrefix(Urgency.of(row), row.dueMs());

@@ -37,7 +37,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 class RepairAgentTest {
-    private static final AvroCodec<RepairCommand> COMMAND = AvroCodec.ofEvents(RepairCommand.class);
+    private static final AvroCodec<RepairCommand> COMMAND = AvroCodec.forEvents(RepairCommand.class);
     private static final TopicPartition PARTITION =
             new TopicPartition(Topics.REPAIR_COMMANDS.name(), 0);
     private static final Duration MAX = Duration.ofSeconds(30);
@@ -48,17 +48,17 @@ class RepairAgentTest {
  * The first poll fails, and so does the first outcome append.
  */
     @Test
-    void itGoesOnAfterWhateverGoesWrong() {
+    void continuesAfterPollAndAppendFailures() {
         MockConsumer<byte[], byte[]> consumer = new MockConsumer<>("earliest");
         consumer.schedulePollTask(() -> consumer.setPollException(new KafkaException("fenced")));
         consumer.schedulePollTask(() -> {
             consumer.updateBeginningOffsets(Map.of(PARTITION, 0L));
             consumer.rebalance(List.of(PARTITION));
-            give(consumer, 0);
+            addCommand(consumer, 0);
         });
-        consumer.schedulePollTask(() -> give(consumer, 0)); // a real broker would redeliver the record
-        RepairWork work =
-                new RepairWork(new NoChunk(_ -> {}), never(), new Outcomes(1), new NobodyListens());
+        consumer.schedulePollTask(() -> addCommand(consumer, 0)); // a real broker would redeliver the record
+        RepairExecutor work =
+                new RepairExecutor(new NoChunk(_ -> {}), never(), new Outcomes(1), new NoOpRepairListener());
         try (RepairAgent _ = new RepairAgent(consumer, work, 4)) {
             Awaitility.await().atMost(MAX).until(() -> committed(consumer) == 1);
         }
@@ -70,13 +70,13 @@ class RepairAgentTest {
  * The first command ends last. A concurrency of two lets the others overtake it.
  */
     @Test
-    void aLongRepairHoldsUpNoOtherAndIsNotPassedOver() {
+    void slowRepairBlocksCommitsButNotOtherRepairs() {
         MockConsumer<byte[], byte[]> consumer = new MockConsumer<>("earliest");
         consumer.schedulePollTask(() -> {
             consumer.updateBeginningOffsets(Map.of(PARTITION, 0L));
             consumer.rebalance(List.of(PARTITION));
             for (int i = 0; i < 4; i++) {
-                give(consumer, i);
+                addCommand(consumer, i);
             }
         });
         List<Long> committedBefore = new ArrayList<>();
@@ -87,14 +87,14 @@ class RepairAgentTest {
                         committedBefore.add(committed(consumer));
                     }
                 });
-        RepairWork work = new RepairWork(chunks, never(), new Outcomes(0), new NobodyListens());
+        RepairExecutor work = new RepairExecutor(chunks, never(), new Outcomes(0), new NoOpRepairListener());
         try (RepairAgent _ = new RepairAgent(consumer, work, 2)) {
             Awaitility.await().atMost(MAX).until(() -> committed(consumer) == 4);
         }
         assertThat(committedBefore).containsExactly(0L);
     }
 
-    private static void give(MockConsumer<byte[], byte[]> consumer, int number) {
+    private static void addCommand(MockConsumer<byte[], byte[]> consumer, int number) {
         RepairScheduled command =
                 RepairScheduled.of(
                         new ChunkId(new StreamId(new UUID(1, 2)), number),
@@ -119,19 +119,19 @@ class RepairAgentTest {
         };
     }
 
-    private final class Outcomes implements RepairWork.Outcomes {
-        private final int refused;
+    private final class Outcomes implements RepairExecutor.OutcomeLog {
+        private final int failureCount;
 
         /**
  * Fails the given number of initial appends.
  */
-        Outcomes(int refused) {
-            this.refused = refused;
+        Outcomes(int failureCount) {
+            this.failureCount = failureCount;
         }
 
         @Override
         public CompletableFuture<?> append(RepairEvent event) {
-            return outcomeCount.incrementAndGet() <= refused
+            return outcomeCount.incrementAndGet() <= failureCount
                     ? CompletableFuture.failedFuture(new KafkaException("append failed"))
                     : CompletableFuture.completedFuture(event);
         }
@@ -143,13 +143,13 @@ class RepairAgentTest {
     }
 
     private static final class NoChunk implements ChunkDirectory {
-        private final IntConsumer asked;
+        private final IntConsumer onLookup;
 
         /**
  * Passes the chunk index of each lookup to the callback.
  */
-        NoChunk(IntConsumer asked) {
-            this.asked = asked;
+        NoChunk(IntConsumer onLookup) {
+            this.onLookup = onLookup;
         }
 
         @Override
@@ -159,7 +159,7 @@ class RepairAgentTest {
 
         @Override
         public List<ChunkLocation> locate(StreamId stream, int firstChunk, int chunkCount) {
-            asked.accept(firstChunk);
+            onLookup.accept(firstChunk);
             return List.of();
         }
 

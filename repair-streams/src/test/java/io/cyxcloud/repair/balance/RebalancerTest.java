@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.chunk.ChunkHealth;
 import io.cyxcloud.events.chunk.ChunkLocation;
-import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveOrdered;
+import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveRequested;
 import io.cyxcloud.events.chunk.ShardLocation;
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.query.HeldShard;
-import io.cyxcloud.events.query.MetadataAnswer.HeldShardsAnswer;
+import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
 import io.cyxcloud.events.state.ShardState;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ClusterMap;
@@ -25,7 +25,7 @@ import io.cyxcloud.placement.core.placement.Placement;
 import io.cyxcloud.placement.core.placement.PlacementChoice.Chosen;
 import io.cyxcloud.repair.core.balance.BalanceLimits;
 import io.cyxcloud.repair.core.balance.ClusterBalance;
-import io.cyxcloud.repair.core.pace.Pace;
+import io.cyxcloud.repair.core.pace.BackgroundThrottle;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -51,15 +51,15 @@ class RebalancerTest {
     private final Map<NodeId, NodeInfo> nodes = new TreeMap<>();
     private final Map<ChunkId, Map<Integer, NodeId>> chunks = new HashMap<>();
     private final Set<ChunkId> degraded = new HashSet<>();
-    private final List<ShardMoveOrdered> ordered = new ArrayList<>();
-    private Pace pace = Pace.FULL;
+    private final List<ShardMoveRequested> ordered = new ArrayList<>();
+    private BackgroundThrottle throttle = BackgroundThrottle.FULL;
     private boolean paused;
     private long epoch;
     private long nowMs = 1_000_000;
     private int located;
 
     private final Rebalancer rebalancer =
-            new Rebalancer(LIMITS, new Held(), this::map, () -> pace, ordered::add);
+            new Rebalancer(LIMITS, new Held(), this::map, () -> throttle, ordered::add);
 
     private final class Held implements HeldChunks {
         @Override
@@ -68,7 +68,7 @@ class RebalancerTest {
         }
 
         @Override
-        public HeldShardsAnswer held(
+        public HeldShardsResponse held(
                 int partition, NodeId node, @Nullable ChunkId from, int chunksMax) {
             List<ChunkId> there =
                     chunks.keySet().stream()
@@ -87,7 +87,7 @@ class RebalancerTest {
                                             false,
                                             SHARD_BYTES))
                             .toList();
-            return new HeldShardsAnswer(
+            return new HeldShardsResponse(
                     shards, there.size() > chunksMax ? there.get(chunksMax) : null);
         }
 
@@ -159,8 +159,8 @@ class RebalancerTest {
         return ClusterBalance.of(map(), used()).skew();
     }
 
-    private void beat(NodeId node, long usedBytes) {
-        rebalancer.heard(
+    private void heartbeat(NodeId node, long usedBytes) {
+        rebalancer.onHeartbeat(
                 new Heartbeat(
                         node,
                         new NodeLocation("dc", "r"),
@@ -181,9 +181,9 @@ class RebalancerTest {
                 nowMs);
     }
 
-    private void second() {
+    private void advanceOneSecond() {
         nowMs += 1_000;
-        used().forEach(this::beat);
+        used().forEach(this::heartbeat);
         rebalancer.step(nowMs);
     }
 
@@ -201,8 +201,8 @@ class RebalancerTest {
     /**
  * Applies the moves and checks the placement rules.
  */
-    private void carryOut(List<ShardMoveOrdered> orders) {
-        for (ShardMoveOrdered order : orders) {
+    private void applyMoves(List<ShardMoveRequested> orders) {
+        for (ShardMoveRequested order : orders) {
             Map<Integer, NodeId> places = places(order.chunk());
             assertThat(places).containsEntry(order.shard().index(), order.from());
             assertThat(places).doesNotContainValue(order.to());
@@ -224,7 +224,7 @@ class RebalancerTest {
     }
 
     @Test
-    void newNodesFillAtTheirBudgetAndThenNothingMoves() {
+    void fillsNewNodesAtTheRateLimitThenStops() {
         nineNodes();
         write(600);
         assertThat(skew()).isLessThan(LIMITS.skewBegin());
@@ -237,8 +237,8 @@ class RebalancerTest {
         int seconds = 0;
         int quiet = 0;
         while (quiet < 10 && seconds < 200) {
-            second();
-            carryOut(List.copyOf(ordered.subList(done, ordered.size())));
+            advanceOneSecond();
+            applyMoves(List.copyOf(ordered.subList(done, ordered.size())));
             quiet = ordered.size() == done ? quiet + 1 : 0;
             done = ordered.size();
             seconds++;
@@ -257,14 +257,14 @@ class RebalancerTest {
     }
 
     @Test
-    void whatCannotBeBalancedIsBalancedAsFarAsTheRulesAllowAndThenRests() {
+    void balancesAsFarAsPlacementRulesAllowThenIdles() {
         nineNodes();
         write(300);
         add(2, 4);
         int done = 0;
         for (int i = 0; i < 100; i++) {
-            second();
-            carryOut(List.copyOf(ordered.subList(done, ordered.size())));
+            advanceOneSecond();
+            applyMoves(List.copyOf(ordered.subList(done, ordered.size())));
             done = ordered.size();
         }
         Map<NodeId, Long> used = used();
@@ -274,72 +274,72 @@ class RebalancerTest {
                 .as("as full as the others of its datacenter")
                 .isLessThanOrEqualTo((long) (LIMITS.skewEnd() * CAPACITY_BYTES) + SHARD_BYTES);
         located = 0;
-        second();
+        advanceOneSecond();
         assertThat(located).as("only the rule scan continues").isLessThanOrEqualTo(200);
     }
 
     @Test
-    void nothingIsOrderedWhilePausedOrBeforeEveryNodeWasHeard() {
+    void ordersNothingWhilePausedOrBeforeAllNodesReport() {
         nineNodes();
         write(300);
         add(2, 4);
         paused = true;
         epoch++;
-        second();
+        advanceOneSecond();
         assertThat(ordered).isEmpty();
         paused = false;
         epoch++;
-        rebalancer.forget();
+        rebalancer.reset();
         nowMs += 1_000;
-        beat(new NodeId("dc1-n1"), 1);
+        heartbeat(new NodeId("dc1-n1"), 1);
         rebalancer.step(nowMs);
         assertThat(ordered).isEmpty();
-        second();
+        advanceOneSecond();
         assertThat(ordered).isNotEmpty();
     }
 
     @Test
-    void whoTakesOverFollowsWhatWasOrderedAndDoesNotOrderItAgain() {
+    void newLeaderAdoptsInFlightMovesWithoutRepeatingThem() {
         nineNodes();
         write(600);
         add(1, 4);
-        second();
+        advanceOneSecond();
         assertThat(ordered).isNotEmpty();
-        List<ShardMoveOrdered> before = List.copyOf(ordered);
-        carryOut(before.subList(0, 1));
+        List<ShardMoveRequested> before = List.copyOf(ordered);
+        applyMoves(before.subList(0, 1));
         ordered.clear();
         rebalancer.takeOver(before, nowMs);
-        second();
+        advanceOneSecond();
         assertThat(ordered).as("inherited orders are checked first").isEmpty();
         for (int i = 0; i < 5; i++) {
-            second();
+            advanceOneSecond();
         }
         assertThat(ordered)
                 .isNotEmpty()
-                .extracting(ShardMoveOrdered::chunk)
+                .extracting(ShardMoveRequested::chunk)
                 .doesNotContainAnyElementsOf(
                         before.subList(1, before.size()).stream()
-                                .map(ShardMoveOrdered::chunk)
+                                .map(ShardMoveRequested::chunk)
                                 .toList());
         nowMs += 600_000;
         ordered.clear();
-        second();
+        advanceOneSecond();
         assertThat(ordered)
                 .as("inherited orders also time out")
-                .extracting(ShardMoveOrdered::to)
+                .extracting(ShardMoveRequested::to)
                 .contains(before.getLast().from());
     }
 
     @Test
-    void aBalancedClusterIsLookedAtAPartAtATimeAndBrokenRulesAreFound() {
+    void incrementalScanFindsRuleViolationsInBalancedCluster() {
         nineNodes();
         write(600);
-        second();
+        advanceOneSecond();
         assertThat(ordered).isEmpty();
         assertThat(located).as("of %d chunks", chunks.size()).isBetween(1, 200);
         shareANode(new ChunkId(new StreamId(new UUID(1, 77)), 0));
         for (int i = 0; i < 40 && ordered.isEmpty(); i++) {
-            second();
+            advanceOneSecond();
         }
         assertThat(ordered)
                 .singleElement()
@@ -350,56 +350,56 @@ class RebalancerTest {
     }
 
     @Test
-    void aFewChunksAreLookedAtOnceAMinute() {
+    void scansSmallClusterOncePerMinute() {
         nineNodes();
         write(20);
         for (int i = 0; i < nodes.size(); i++) {
-            second();
+            advanceOneSecond();
         }
         int located = this.located;
         for (int i = 0; i < 50; i++) {
-            second();
+            advanceOneSecond();
         }
         assertThat(this.located).isEqualTo(located).isPositive();
         shareANode(new ChunkId(new StreamId(new UUID(1, 7)), 0));
         for (int i = 0; i < 20; i++) {
-            second();
+            advanceOneSecond();
         }
         assertThat(ordered).isNotEmpty();
     }
 
     @Test
-    void whatWasJustRepairedIsLookedAtAgainSoon() {
+    void rescansRecentlyRepairedChunksSoon() {
         nineNodes();
         write(20);
         ChunkId chunk = new ChunkId(new StreamId(new UUID(1, 7)), 0);
         shareANode(chunk);
         degraded.add(chunk);
         for (int i = 0; i < 2 * nodes.size(); i++) {
-            second();
+            advanceOneSecond();
         }
         assertThat(ordered).isEmpty();
         degraded.clear();
         for (int i = 0; i < nodes.size(); i++) {
-            second();
+            advanceOneSecond();
         }
         assertThat(ordered).isNotEmpty();
     }
 
     @Test
-    void whatIsNotDoneIsNotOrderedTwiceAndOrderedBackInTheEnd() {
+    void stalledMoveIsNotRepeatedAndIsEventuallyReverted() {
         nineNodes();
         write(600);
         shareANode(new ChunkId(new StreamId(new UUID(1, 77)), 0));
         for (int i = 0; i < 600 && ordered.size() < 2; i++) {
-            second();
+            advanceOneSecond();
         }
         assertThat(ordered).hasSize(1);
         for (int i = 0; i < 100 && ordered.size() < 2; i++) {
-            second();
+            advanceOneSecond();
         }
-        ShardMoveOrdered first = ordered.getFirst();
-        ShardMoveOrdered back = ordered.get(1);
+        ShardMoveRequested first = ordered.getFirst();
+        ShardMoveRequested back = ordered.get(1);
         assertThat(back.shard()).isEqualTo(first.shard());
         assertThat(back.to()).isEqualTo(first.from());
         assertThat(back.from()).isEqualTo(first.to());

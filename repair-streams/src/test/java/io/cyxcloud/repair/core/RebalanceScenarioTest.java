@@ -17,6 +17,6 @@ class RebalanceScenarioTest {
         return scenarios.stream()
                 .map(scenario ->
                         DynamicTest.dynamicTest(
-                                scenario.name(), () -> new RebalanceStory().play(scenario)));
+                                scenario.name(), () -> new RebalanceScenarioRunner().run(scenario)));
     }
 }

@@ -3,7 +3,7 @@ package io.cyxcloud.repair.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkDegraded;
-import io.cyxcloud.events.chunk.ChunkSurvey;
+import io.cyxcloud.events.chunk.ChunkLayout;
 import io.cyxcloud.events.state.RepairRow;
 import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.RedundancyScheme;
@@ -19,39 +19,39 @@ import org.junit.jupiter.api.Test;
  */
 class RepairFoldTest {
     private static final ChunkId CHUNK = new ChunkId(new StreamId(new UUID(1, 2)), 0);
-    private static final ChunkSurvey SURVEY =
-            new ChunkSurvey("STANDARD", RedundancyScheme.RS_10_4, 100, List.of());
+    private static final ChunkLayout SURVEY =
+            new ChunkLayout("STANDARD", RedundancyScheme.RS_10_4, 100, List.of());
 
-    private static RepairRow told(@Nullable RepairRow row, long toldMs, long nowMs, int... gone) {
+    private static RepairRow applyDegraded(@Nullable RepairRow row, long eventMs, long nowMs, int... gone) {
         List<Integer> missing = Arrays.stream(gone).boxed().toList();
         RepairRow after =
                 RepairFold.apply(
                         row,
                         new ChunkDegraded(CHUNK, missing, 14 - gone.length, SURVEY),
-                        toldMs,
+                        eventMs,
                         nowMs);
         assertThat(after).isNotNull();
         return after;
     }
 
     @Test
-    void graceIsThatOfTheShardsThatAreMissingNow() {
-        RepairRow first = told(null, 1_000, 1_000, 3);
+    void gracePeriodFollowsCurrentlyMissingShards() {
+        RepairRow first = applyDegraded(null, 1_000, 1_000, 3);
         assertThat(first.sinceMs()).isEqualTo(1_000);
-        RepairRow both = told(first, 2_000, 2_000, 3, 4);
+        RepairRow both = applyDegraded(first, 2_000, 2_000, 3, 4);
         assertThat(both.sinceMs()).isEqualTo(1_000);
-        assertThat(told(both, 3_000, 3_000, 4).sinceMs()).isEqualTo(1_000);
-        assertThat(told(first, 3_000, 3_000, 4).sinceMs()).isEqualTo(3_000);
+        assertThat(applyDegraded(both, 3_000, 3_000, 4).sinceMs()).isEqualTo(1_000);
+        assertThat(applyDegraded(first, 3_000, 3_000, 4).sinceMs()).isEqualTo(3_000);
     }
 
     @Test
-    void aClockAheadPutsNothingOff() {
-        for (long toldMs : new long[] {-1, 0, 4_000, 9_000_000}) {
-            RepairRow row = told(null, toldMs, 5_000, 3);
-            assertThat(row.sinceMs()).isEqualTo(Math.min(toldMs, 5_000));
+    void futureTimestampDoesNotDelayRepair() {
+        for (long eventMs : new long[] {-1, 0, 4_000, 9_000_000}) {
+            RepairRow row = applyDegraded(null, eventMs, 5_000, 3);
+            assertThat(row.sinceMs()).isEqualTo(Math.min(eventMs, 5_000));
             assertThat(row.dueMs()).isEqualTo(5_000);
-            RepairRow other = told(row, toldMs, 6_000, 4);
-            assertThat(other.sinceMs()).isEqualTo(Math.min(toldMs, 6_000));
+            RepairRow other = applyDegraded(row, eventMs, 6_000, 4);
+            assertThat(other.sinceMs()).isEqualTo(Math.min(eventMs, 6_000));
             assertThat(other.dueMs()).isEqualTo(6_000);
         }
     }

@@ -17,7 +17,7 @@ import java.util.List;
  * cluster  4x4            datacenters x nodes, or nodes of each datacenter: 4,4,3,3
  * class    STANDARD       optional, as is the next
  * shards   1-1 2-1 ...    the node of each shard; node d-n is number n in datacenter d; a+b on both
- * fail     1-1            and other verbs, see {@link RepairStory}
+ * fail     1-1            and other verbs, see {@link RepairScenarioRunner}
  * expect   wait GRACE 15m
  * </pre>
  *

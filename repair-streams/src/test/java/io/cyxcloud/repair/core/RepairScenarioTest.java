@@ -35,11 +35,11 @@ class RepairScenarioTest {
         return all().map(scenario ->
                 DynamicTest.dynamicTest(
                         scenario.file() + ": " + scenario.name(),
-                        () -> new RepairStory().play(scenario)));
+                        () -> new RepairScenarioRunner().run(scenario)));
     }
 
     @Test
-    void eachHasANameOfItsOwnAndExpectsSomething() {
+    void everyScenarioHasUniqueNameAndAnExpectation() {
         assertThat(all().map(RepairScenario::name)).doesNotHaveDuplicates().hasSizeGreaterThan(60);
         assertThat(all())
                 .allSatisfy(scenario ->

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cyxcloud.events.chunk.ChunkEvent;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkComplete;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkDegraded;
-import io.cyxcloud.events.chunk.ChunkSurvey;
+import io.cyxcloud.events.chunk.ChunkLayout;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.repair.RepairCommand;
 import io.cyxcloud.events.repair.RepairCommand.RepairScheduled;
@@ -58,18 +58,18 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests the topology's wiring. The scenario files cover the decisions.
  */
 class RepairTopologyTest {
-    private static final AvroCodec<ChunkEvent> WORD = AvroCodec.ofEvents(ChunkEvent.class);
-    private static final AvroCodec<RepairEvent> OUTCOME = AvroCodec.ofEvents(RepairEvent.class);
-    private static final AvroCodec<RepairCommand> COMMAND = AvroCodec.ofEvents(RepairCommand.class);
+    private static final AvroCodec<ChunkEvent> CHUNK_EVENT = AvroCodec.forEvents(ChunkEvent.class);
+    private static final AvroCodec<RepairEvent> OUTCOME = AvroCodec.forEvents(RepairEvent.class);
+    private static final AvroCodec<RepairCommand> COMMAND = AvroCodec.forEvents(RepairCommand.class);
     private static final StreamId STREAM = new StreamId(new UUID(1, 2));
     private static final RepairLimits LIMITS =
             new RepairLimits(60_000, 300_000, 5_000, 5_000, 30_000);
     private static final long NOW_MS = 1_000_000;
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private final RepairLoad load = new RepairLoad(new RepairBudget(3, 3, 1 << 20, 1 << 20));
     private TopologyTestDriver driver;
-    private TestInputTopic<byte[], byte[]> words;
+    private TestInputTopic<byte[], byte[]> chunkEvents;
     private TestInputTopic<byte[], byte[]> outcomes;
     private TestOutputTopic<byte[], byte[]> commands;
 
@@ -77,7 +77,7 @@ class RepairTopologyTest {
     void open() {
         driver = driver("test");
         var bytes = new ByteArraySerializer();
-        words = driver.createInputTopic(Topics.CHUNK_EVENTS.name(), bytes, bytes);
+        chunkEvents = driver.createInputTopic(Topics.CHUNK_EVENTS.name(), bytes, bytes);
         outcomes = driver.createInputTopic(Topics.REPAIR_EVENTS.name(), bytes, bytes);
         commands = commands(driver);
     }
@@ -94,7 +94,7 @@ class RepairTopologyTest {
         Properties properties = new Properties();
         properties.put("application.id", applicationId);
         properties.put("bootstrap.servers", "localhost:1");
-        properties.put("state.dir", folder.toString());
+        properties.put("state.dir", directory.toString());
         properties.put("rocksdb.config.setter", SmallRocksDb.class);
         return new TopologyTestDriver(
                 RepairTopology.build(LIMITS, load, RepairTopologyTest::map, () -> 1), properties);
@@ -142,7 +142,7 @@ class RepairTopologyTest {
                 chunk(chunk),
                 List.of(gone),
                 6 - gone.length,
-                new ChunkSurvey("COMPACT", RedundancyScheme.RS_4_2, 100, holders));
+                new ChunkLayout("COMPACT", RedundancyScheme.RS_4_2, 100, holders));
     }
 
     /**
@@ -158,14 +158,14 @@ class RepairTopologyTest {
                 chunk(chunk),
                 List.of(8),
                 13,
-                new ChunkSurvey("none", RedundancyScheme.RS_10_4, 100, holders));
+                new ChunkLayout("none", RedundancyScheme.RS_10_4, 100, holders));
     }
 
-    private void say(ChunkEvent event) {
-        words.pipeInput(RecordKeys.ofStream(STREAM), WORD.encode(event));
+    private void pipe(ChunkEvent event) {
+        chunkEvents.pipeInput(RecordKeys.ofStream(STREAM), CHUNK_EVENT.encode(event));
     }
 
-    private void say(RepairEvent event) {
+    private void pipe(RepairEvent event) {
         outcomes.pipeInput(RecordKeys.ofStream(STREAM), OUTCOME.encode(event));
     }
 
@@ -177,27 +177,27 @@ class RepairTopologyTest {
     }
 
     @Test
-    void whatIsMissingIsRebuiltOnceInOnePass() {
-        say(degraded(0, 1, 3));
+    void rebuildsAllMissingShardsWithOneCommand() {
+        pipe(degraded(0, 1, 3));
         List<RepairScheduled> sent = sentAfter(500);
         assertThat(sent).singleElement().satisfies(c -> assertThat(c.targets()).hasSize(2));
         assertThat(load.count()).isEqualTo(1);
         assertThat(sentAfter(10_000)).isEmpty();
-        say(new ShardRelocated(new ShardId(chunk(0), 1), node(1), node(1), 4));
-        say(new ShardRelocated(new ShardId(chunk(0), 3), node(3), node(3), 4));
+        pipe(new ShardRelocated(new ShardId(chunk(0), 1), node(1), node(1), 4));
+        pipe(new ShardRelocated(new ShardId(chunk(0), 3), node(3), node(3), 4));
         assertThat(load.count()).isZero();
-        say(new ChunkComplete(chunk(0)));
+        pipe(new ChunkComplete(chunk(0)));
         assertThat(sentAfter(400_000)).isEmpty();
     }
 
     @Test
-    void aFailedAttemptIsRepeatedAndOneThatIsSilentAsWell() {
-        say(degraded(0, 1));
+    void retriesFailedAndTimedOutAttempts() {
+        pipe(degraded(0, 1));
         assertThat(sentAfter(500)).hasSize(1);
-        say(new RepairFailed(new ShardId(chunk(0), 1), node(1), 1, "down", 2));
+        pipe(new RepairFailed(new ShardId(chunk(0), 1), node(1), 1, "down", 2));
         assertThat(sentAfter(4_000)).isEmpty();
         assertThat(sentAfter(2_000)).extracting(RepairScheduled::attempt).containsExactly(2);
-        say(new RepairFailed(new ShardId(chunk(0), 1), node(1), 1, "late", 2));
+        pipe(new RepairFailed(new ShardId(chunk(0), 1), node(1), 1, "late", 2));
         assertThat(sentAfter(290_000)).isEmpty();
         var _ = sentAfter(10_000); // the lease ends
         assertThat(sentAfter(10_000)).extracting(RepairScheduled::attempt).containsExactly(3);
@@ -205,21 +205,21 @@ class RepairTopologyTest {
 
     @Test
     void theMostUrgentComesFirstAndTheOthersWaitForTheBudget() {
-        say(degraded(0, 1));
-        say(degraded(1, 1));
-        say(degraded(2, 1, 2));
+        pipe(degraded(0, 1));
+        pipe(degraded(1, 1));
+        pipe(degraded(2, 1, 2));
         assertThat(sentAfter(500))
                 .extracting(command -> command.shard().chunk().index())
                 .hasSize(2)
                 .startsWith(2);
-        say(new ChunkComplete(chunk(2)));
+        pipe(new ChunkComplete(chunk(2)));
         assertThat(sentAfter(500)).hasSize(1);
         assertThat(load.count()).isEqualTo(2);
     }
 
     @Test
-    void aTaskThatGoesElsewhereTakesItsRepairsOffTheLoad() {
-        say(degraded(0, 1));
+    void migratedTaskReleasesItsBudget() {
+        pipe(degraded(0, 1));
         assertThat(sentAfter(500)).hasSize(1);
         driver.close();
         assertThat(load.count()).as("the task migrated").isZero();
@@ -227,7 +227,7 @@ class RepairTopologyTest {
     }
 
     @Test
-    void aTaskThatComesBackHasItsRepairsOnTheLoadAgain() {
+    void reassignedTaskReservesItsBudgetAgain() {
         RepairProcessor task = new RepairProcessor(LIMITS, load, RepairTopologyTest::map, () -> 1);
         MockProcessorContext<byte[], byte[]> context = new MockProcessorContext<>();
         KeyValueStore<Bytes, byte[]> store =
@@ -241,7 +241,7 @@ class RepairTopologyTest {
         context.setCurrentSystemTimeMs(NOW_MS);
         task.init(context);
         context.setRecordMetadata(Topics.CHUNK_EVENTS.name(), 0, 0);
-        task.process(new Record<>(RecordKeys.ofStream(STREAM), WORD.encode(degraded(0, 1)), 1));
+        task.process(new Record<>(RecordKeys.ofStream(STREAM), CHUNK_EVENT.encode(degraded(0, 1)), 1));
         context.scheduledPunctuators().getFirst().getPunctuator().punctuate(NOW_MS);
         assertThat(context.forwarded()).hasSize(1);
         task.close();
@@ -265,25 +265,25 @@ class RepairTopologyTest {
     }
 
     @Test
-    void theClockOfWhoeverToldItPutsNothingOff() {
+    void producerClockDoesNotDelayRepair() {
         byte[] key = RecordKeys.ofStream(STREAM);
         Duration day = Duration.ofDays(1);
         Instant now = Instant.now();
-        words.pipeInput(key, WORD.encode(patient(0)), now.plus(day));
+        chunkEvents.pipeInput(key, CHUNK_EVENT.encode(patient(0)), now.plus(day));
         assertThat(sentAfter(59_000)).as("grace").isEmpty();
         assertThat(sentAfter(2_000)).hasSize(1);
-        say(new ChunkComplete(chunk(0)));
-        words.pipeInput(key, WORD.encode(patient(1)), now.minus(day));
+        pipe(new ChunkComplete(chunk(0)));
+        chunkEvents.pipeInput(key, CHUNK_EVENT.encode(patient(1)), now.minus(day));
         assertThat(sentAfter(500)).hasSize(1);
-        say(new ChunkComplete(chunk(1)));
-        words.pipeInput(key, WORD.encode(patient(2)), Instant.EPOCH);
+        pipe(new ChunkComplete(chunk(1)));
+        chunkEvents.pipeInput(key, CHUNK_EVENT.encode(patient(2)), Instant.EPOCH);
         assertThat(sentAfter(500)).hasSize(1);
     }
 
     @Test
-    void theMostUrgentOfAnotherTaskComesBeforeWhatIsLess() {
+    void urgentChunkOfAnotherTaskTakesPriority() {
         for (int chunk = 0; chunk < 3; chunk++) {
-            say(degraded(chunk, 1, 2));
+            pipe(degraded(chunk, 1, 2));
         }
         assertThat(sentAfter(500)).as("all of the budget").hasSize(3);
         try (TopologyTestDriver other = driver("other")) {
@@ -291,30 +291,30 @@ class RepairTopologyTest {
                             Topics.CHUNK_EVENTS.name(),
                             new ByteArraySerializer(),
                             new ByteArraySerializer())
-                    .pipeInput(RecordKeys.ofStream(STREAM), WORD.encode(degraded(9, 1, 2)));
+                    .pipeInput(RecordKeys.ofStream(STREAM), CHUNK_EVENT.encode(degraded(9, 1, 2)));
             other.advanceWallClockTime(Duration.ofMillis(500)); // blocked by the budget
-            say(new ChunkComplete(chunk(0)));
-            say(new ChunkComplete(chunk(1)));
-            say(degraded(4, 1));
+            pipe(new ChunkComplete(chunk(0)));
+            pipe(new ChunkComplete(chunk(1)));
+            pipe(degraded(4, 1));
             assertThat(sentAfter(500)).as("less urgent").isEmpty();
             other.advanceWallClockTime(Duration.ofMillis(500));
             assertThat(commands(other).getQueueSize()).isEqualTo(1);
             assertThat(load.count()).isEqualTo(2);
-            say(new ChunkComplete(chunk(2)));
+            pipe(new ChunkComplete(chunk(2)));
             assertThat(sentAfter(500)).as("the other task is no longer waiting").hasSize(1);
         }
     }
 
     @Test
-    void whatIsNotHeardOfGivesTheBudgetBack() {
+    void expiredLeaseReleasesBudget() {
         for (int chunk = 0; chunk < 3; chunk++) {
-            say(degraded(chunk, 1, 2));
+            pipe(degraded(chunk, 1, 2));
         }
         assertThat(sentAfter(500)).as("all of the budget").hasSize(3);
         for (int chunk = 0; chunk < 3; chunk++) {
-            say(degraded(chunk, 1, 2, 3)); // the chunks are lost, so they are no longer due
+            pipe(degraded(chunk, 1, 2, 3)); // the chunks are lost, so they are no longer due
         }
-        say(degraded(3, 1, 2));
+        pipe(degraded(3, 1, 2));
         assertThat(sentAfter(250_000)).isEmpty();
         assertThat(sentAfter(60_000)).extracting(c -> c.shard().chunk()).containsOnly(chunk(3));
         assertThat(load.count()).isEqualTo(1);
@@ -322,9 +322,9 @@ class RepairTopologyTest {
 
     @Test
     void damagedRecordsHaveNoEffect() {
-        byte[] cut = Arrays.copyOf(WORD.encode(degraded(0, 1)), 9);
-        words.pipeInput(RecordKeys.ofStream(STREAM), cut);
-        say(degraded(0, 1));
+        byte[] truncated = Arrays.copyOf(CHUNK_EVENT.encode(degraded(0, 1)), 9);
+        chunkEvents.pipeInput(RecordKeys.ofStream(STREAM), truncated);
+        pipe(degraded(0, 1));
         assertThat(sentAfter(500)).hasSize(1);
     }
 }

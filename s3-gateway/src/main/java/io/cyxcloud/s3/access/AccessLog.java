@@ -20,7 +20,7 @@ public final class AccessLog implements RequestListener, AutoCloseable {
     /**
  * At about 512 bytes per record, this holds a few seconds of a busy gateway's requests.
  */
-    static final int WAITING_MAX = 16_384;
+    static final int QUEUED_MAX = 16_384;
 
     /**
  * Producer limits. Records are batched, and at most 8 MiB is buffered while Kafka is unavailable.
@@ -29,9 +29,9 @@ public final class AccessLog implements RequestListener, AutoCloseable {
             new EventLog.Limits(200, 8L << 20, Duration.ofSeconds(5), Duration.ofMinutes(2));
 
     private static final Duration CLOSE_MAX = Duration.ofSeconds(3);
-    private static final long LOOK_MS = 100;
+    private static final long POLL_MS = 100;
 
-    private final BlockingQueue<AccessRecord> waiting = new ArrayBlockingQueue<>(WAITING_MAX);
+    private final BlockingQueue<AccessRecord> queue = new ArrayBlockingQueue<>(QUEUED_MAX);
     private final Function<AccessRecord, CompletableFuture<?>> append;
     private final LongAdder lost = new LongAdder();
     private final Thread writer;
@@ -55,8 +55,8 @@ public final class AccessLog implements RequestListener, AutoCloseable {
     }
 
     @Override
-    public void ended(AccessRecord request) {
-        if (!waiting.offer(request)) {
+    public void onCompleted(AccessRecord request) {
+        if (!queue.offer(request)) {
             lost.increment();
         }
     }
@@ -91,8 +91,8 @@ public final class AccessLog implements RequestListener, AutoCloseable {
 
     private void run() {
         try {
-            while (!closed || !waiting.isEmpty()) {
-                AccessRecord next = waiting.poll(LOOK_MS, TimeUnit.MILLISECONDS);
+            while (!closed || !queue.isEmpty()) {
+                AccessRecord next = queue.poll(POLL_MS, TimeUnit.MILLISECONDS);
                 if (next != null) {
                     var _ =
                             append.apply(next)
@@ -104,7 +104,7 @@ public final class AccessLog implements RequestListener, AutoCloseable {
                 }
             }
         } catch (InterruptedException e) {
-            lost.add(waiting.size());
+            lost.add(queue.size());
         }
     }
 }

@@ -2,13 +2,13 @@ package io.cyxcloud.s3.access;
 
 import io.cyxcloud.events.access.AccessRecord;
 import io.cyxcloud.events.codec.RecordDecoder;
-import io.cyxcloud.events.log.FaultPauses;
+import io.cyxcloud.events.log.RestartBackoff;
 import io.cyxcloud.events.log.GroupConsumer;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.s3.core.S3Exception;
 import io.cyxcloud.s3.core.logging.BucketLog;
-import io.cyxcloud.s3.handlers.LogObjects;
+import io.cyxcloud.s3.handlers.AccessLogObjectWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -44,35 +44,35 @@ public final class LogDelivery implements AutoCloseable {
     /**
  * Identifies one log object. {@code day} is set if the bucket's logs are partitioned by day.
  */
-    private record Piece(BucketLog log, @Nullable LocalDate day) {}
+    private record BatchKey(BucketLog log, @Nullable LocalDate day) {}
 
     private final KafkaAccess kafka;
-    private final LogObjects objects;
-    private final Duration every;
+    private final AccessLogObjectWriter objects;
+    private final Duration flushInterval;
     private final RecordDecoder<AccessRecord> decoder = RecordDecoder.lenient(Topics.ACCESS_LOG);
-    private final FaultPauses pauses = new FaultPauses("bucket log delivery");
+    private final RestartBackoff backoff = new RestartBackoff("bucket log delivery");
     private final Thread thread;
     private volatile boolean closing;
 
     // Accessed only by the delivery thread.
     private final Map<String, Optional<BucketLog>> buckets = new HashMap<>();
-    private final Map<Piece, ByteArrayOutputStream> lines = new HashMap<>();
+    private final Map<BatchKey, ByteArrayOutputStream> lines = new HashMap<>();
     private long linesBytes;
 
     /**
  * Starts the delivery thread.
  */
-    public LogDelivery(KafkaAccess kafka, LogObjects objects, Duration every) {
+    public LogDelivery(KafkaAccess kafka, AccessLogObjectWriter objects, Duration flushInterval) {
         this.kafka = kafka;
         this.objects = objects;
-        this.every = every;
+        this.flushInterval = flushInterval;
         this.thread = Thread.ofPlatform().daemon().name("bucket-logs").start(this::run);
     }
 
     @Override
     public void close() {
         closing = true;
-        pauses.close();
+        backoff.close();
         try {
             if (!thread.join(STOP_MAX)) {
                 LOG.warn("bucket log delivery did not stop within the shutdown timeout");
@@ -84,19 +84,19 @@ public final class LogDelivery implements AutoCloseable {
 
     private void run() {
         while (!closing) {
-            forget();
+            discardBuffered();
             try (KafkaConsumer<byte[], byte[]> consumer = GroupConsumer.open(kafka, GROUP)) {
-                consumer.subscribe(List.of(Topics.ACCESS_LOG.name()), new Handover());
-                follow(consumer);
+                consumer.subscribe(List.of(Topics.ACCESS_LOG.name()), new DiscardOnRevoke());
+                consume(consumer);
             } catch (IOException | RuntimeException e) {
                 if (!closing) {
-                    pauses.pause(e);
+                    backoff.backoff(e);
                 }
             }
         }
     }
 
-    private void follow(KafkaConsumer<byte[], byte[]> consumer) throws IOException {
+    private void consume(KafkaConsumer<byte[], byte[]> consumer) throws IOException {
         long sinceNs = System.nanoTime();
         while (!closing) {
             ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL_MAX);
@@ -104,8 +104,8 @@ public final class LogDelivery implements AutoCloseable {
             for (ConsumerRecord<byte[], byte[]> record : records) {
                 decoder.read(record).ifPresent(this::add);
             }
-            if (System.nanoTime() - sinceNs > every.toNanos() || linesBytes > LINES_BYTES_MAX) {
-                write();
+            if (System.nanoTime() - sinceNs > flushInterval.toNanos() || linesBytes > LINES_BYTES_MAX) {
+                flush();
                 consumer.commitSync();
                 sinceNs = System.nanoTime();
             }
@@ -123,29 +123,29 @@ public final class LogDelivery implements AutoCloseable {
                 .ifPresent(log -> {
                     byte[] line = log.line(request).getBytes(StandardCharsets.UTF_8);
                     lines.computeIfAbsent(
-                                    new Piece(log, log.day(request)),
+                                    new BatchKey(log, log.day(request)),
                                     _ -> new ByteArrayOutputStream())
                             .writeBytes(line);
                     linesBytes += line.length;
                 });
     }
 
-    private void write() throws IOException {
-        for (Map.Entry<Piece, ByteArrayOutputStream> piece : lines.entrySet()) {
-            BucketLog log = piece.getKey().log();
+    private void flush() throws IOException {
+        for (Map.Entry<BatchKey, ByteArrayOutputStream> batch : lines.entrySet()) {
+            BucketLog log = batch.getKey().log();
             try {
-                objects.write(log, piece.getKey().day(), piece.getValue().toByteArray());
+                objects.write(log, batch.getKey().day(), batch.getValue().toByteArray());
             } catch (S3Exception e) {
                 LOG.warn("target bucket {} rejected an access log object: {}", log.target().bucket(), e.getMessage());
             }
         }
-        forget();
+        discardBuffered();
     }
 
     /**
  * Discards the buffered lines and the cached logging settings.
  */
-    private void forget() {
+    private void discardBuffered() {
         buckets.clear();
         lines.clear();
         linesBytes = 0;
@@ -154,10 +154,10 @@ public final class LogDelivery implements AutoCloseable {
     /**
  * Discards unwritten lines when partitions are revoked, because the next owner reads them again.
  */
-    private final class Handover implements ConsumerRebalanceListener {
+    private final class DiscardOnRevoke implements ConsumerRebalanceListener {
         @Override
         public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
-            forget();
+            discardBuffered();
         }
 
         @Override

@@ -40,8 +40,8 @@ final class AwsChunkedSource implements BodySource {
     }
 
     @Override
-    public void whenPaused(Runnable paused) {
-        wire.whenPaused(paused);
+    public void onStall(Runnable paused) {
+        wire.onStall(paused);
     }
 
     Map<String, String> trailers() {

@@ -42,7 +42,7 @@ public final class FormData {
     /**
  * Bytes before this index belong to the current part. It is the part's end if {@link #delimited}.
  */
-    private int known;
+    private int partEnd;
 
     private boolean delimited;
     private boolean wireEnded;
@@ -86,23 +86,23 @@ public final class FormData {
  * @throws S3Exception MalformedPOSTRequest, IncompleteBody
  */
     public @Nullable Part next() throws IOException {
-        ByteBuffer waste = ByteBuffer.allocate(BUFFER_BYTES);
-        while (read(waste.clear()) >= 0) {
+        ByteBuffer discard = ByteBuffer.allocate(BUFFER_BYTES);
+        while (read(discard.clear()) >= 0) {
             // skip to the delimiter
         }
         start += delimiter.length;
         delimited = false;
-        require(2);
+        fill(2);
         if (buffer[start] == '-' && buffer[start + 1] == '-') {
             start += 2;
-            known = start;
+            partEnd = start;
             return null;
         }
         if (!line().isBlank()) {
             throw malformed();
         }
-        Part part = head();
-        known = start;
+        Part part = readPartHeaders();
+        partEnd = start;
         return part;
     }
 
@@ -112,10 +112,10 @@ public final class FormData {
  * @throws S3Exception IncompleteBody
  */
     public int read(ByteBuffer into) throws IOException {
-        while (known == start && !delimited) {
-            look();
+        while (partEnd == start && !delimited) {
+            scanForDelimiter();
         }
-        int count = Math.min(known - start, into.remaining());
+        int count = Math.min(partEnd - start, into.remaining());
         if (count == 0) {
             return -1;
         }
@@ -143,17 +143,17 @@ public final class FormData {
     /**
  * Reads more input and determines how much of it belongs to the current part.
  */
-    private void look() throws IOException {
-        require(delimiter.length);
+    private void scanForDelimiter() throws IOException {
+        fill(delimiter.length);
         int last = end - delimiter.length;
-        for (int i = known; i <= last; i++) {
+        for (int i = partEnd; i <= last; i++) {
             if (buffer[i] == '\r' && isDelimiterAt(i)) {
-                known = i;
+                partEnd = i;
                 delimited = true;
                 return;
             }
         }
-        known = last + 1;
+        partEnd = last + 1;
     }
 
     private boolean isDelimiterAt(int at) {
@@ -165,7 +165,7 @@ public final class FormData {
         return true;
     }
 
-    private Part head() throws IOException {
+    private Part readPartHeaders() throws IOException {
         String disposition = "";
         int bytes = 0;
         while (true) {
@@ -238,7 +238,7 @@ public final class FormData {
  */
     private String line() throws IOException {
         for (int i = 0; i <= PART_HEAD_BYTES_MAX; i++) {
-            require(i + 2);
+            fill(i + 2);
             if (buffer[start + i] == '\r' && buffer[start + i + 1] == '\n') {
                 String line = new String(buffer, start, i, StandardCharsets.UTF_8);
                 start += i + 2;
@@ -251,14 +251,14 @@ public final class FormData {
     /**
  * Blocks until at least {@code count} bytes are buffered.
  */
-    private void require(int count) throws IOException {
+    private void fill(int count) throws IOException {
         while (end - start < count) {
             if (wireEnded) {
                 throw S3Error.INCOMPLETE_BODY.failure();
             }
             if (end == buffer.length) {
                 System.arraycopy(buffer, start, buffer, 0, end - start);
-                known -= start;
+                partEnd -= start;
                 end -= start;
                 start = 0;
             }

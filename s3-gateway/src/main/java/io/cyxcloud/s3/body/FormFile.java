@@ -14,7 +14,7 @@ public final class FormFile implements RequestBody {
     private final FormData form;
     private final SizeRange sizes;
     private final RequestBody wire;
-    private long seen;
+    private long readBytes;
     private boolean ended;
 
     public FormFile(FormData form, SizeRange sizes, RequestBody wire) {
@@ -29,7 +29,7 @@ public final class FormFile implements RequestBody {
     }
 
     @Override
-    public boolean showsItsEnd() {
+    public boolean isSelfDelimiting() {
         return true;
     }
 
@@ -44,37 +44,37 @@ public final class FormFile implements RequestBody {
         }
         int count = form.read(into);
         if (count >= 0) {
-            seen += count;
-            if (seen > sizes.max()) {
+            readBytes += count;
+            if (readBytes > sizes.max()) {
                 throw S3Error.ENTITY_TOO_LARGE
                         .failure()
                         .with("MaxSizeAllowed", Long.toString(sizes.max()));
             }
             return count;
         }
-        if (seen < sizes.min()) {
+        if (readBytes < sizes.min()) {
             throw S3Error.ENTITY_TOO_SMALL
                     .failure()
-                    .with("ProposedSize", Long.toString(seen))
+                    .with("ProposedSize", Long.toString(readBytes))
                     .with("MinSizeAllowed", Long.toString(sizes.min()));
         }
         ended = true;
-        passEpilogue();
+        skipEpilogue();
         return -1;
     }
 
     @Override
-    public void whenPaused(Runnable paused) {
-        wire.whenPaused(paused);
+    public void onStall(Runnable paused) {
+        wire.onStall(paused);
     }
 
     /**
  * Drains the rest of the form so that the connection can be reused. A longer epilogue closes it.
  */
-    private void passEpilogue() throws IOException {
-        ByteBuffer waste = ByteBuffer.allocate(4096);
-        for (int passed = 0; passed < EPILOGUE_BYTES_MAX; passed += waste.position()) {
-            if (wire.read(waste.clear()) < 0) {
+    private void skipEpilogue() throws IOException {
+        ByteBuffer discard = ByteBuffer.allocate(4096);
+        for (int skipped = 0; skipped < EPILOGUE_BYTES_MAX; skipped += discard.position()) {
+            if (wire.read(discard.clear()) < 0) {
                 return;
             }
         }

@@ -19,7 +19,7 @@ public interface RequestBody extends BodySource {
     /**
  * Returns whether truncation is detectable even though the length is unknown.
  */
-    default boolean showsItsEnd() {
+    default boolean isSelfDelimiting() {
         return false;
     }
 }

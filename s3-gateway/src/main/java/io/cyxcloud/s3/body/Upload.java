@@ -46,7 +46,7 @@ public final class Upload implements BodySource {
     private final @Nullable MessageDigest sha256;
     private @Nullable ChecksumAlgorithm algorithm;
     private ChecksumAlgorithm.@Nullable Running checksum;
-    private long seen;
+    private long readBytes;
     private boolean ended;
 
     private Upload(
@@ -85,7 +85,7 @@ public final class Upload implements BodySource {
             RequestBody wire, Headers headers, Authentication signature, BodyChecks checks) {
         if (!(signature.payload() instanceof PayloadMode.Streaming mode)) {
             long length =
-                    wire.showsItsEnd()
+                    wire.isSelfDelimiting()
                             ? RequestBody.UNKNOWN_LENGTH
                             : checkLength(wire.lengthBytes());
             long decoded = decodedLength(headers);
@@ -192,17 +192,17 @@ public final class Upload implements BodySource {
         if (checksum != null) {
             checksum.update(piece.duplicate());
         }
-        seen += count;
-        if (lengthBytes != RequestBody.UNKNOWN_LENGTH && seen > lengthBytes) {
+        readBytes += count;
+        if (lengthBytes != RequestBody.UNKNOWN_LENGTH && readBytes > lengthBytes) {
             throw S3Error.INCOMPLETE_BODY.failure();
         }
-        var _ = checkLength(seen);
+        var _ = checkLength(readBytes);
         return count;
     }
 
     @Override
-    public void whenPaused(Runnable paused) {
-        plain.whenPaused(paused);
+    public void onStall(Runnable paused) {
+        plain.onStall(paused);
     }
 
     /**
@@ -235,9 +235,9 @@ public final class Upload implements BodySource {
             read(none.clear()); // read() rejects any extra byte
         }
         if (lengthBytes == RequestBody.UNKNOWN_LENGTH) {
-            lengthBytes = seen;
+            lengthBytes = readBytes;
         }
-        if (seen != lengthBytes) {
+        if (readBytes != lengthBytes) {
             throw S3Error.INCOMPLETE_BODY.failure();
         }
         String md5Hex = Hashes.hex(md5.digest());

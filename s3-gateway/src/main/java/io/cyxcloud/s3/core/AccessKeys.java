@@ -9,10 +9,10 @@ import io.cyxcloud.events.identity.IdentityEvent.UserCreated;
 import io.cyxcloud.events.identity.IdentityEvent.UserDeleted;
 import io.cyxcloud.events.identity.IdentityEvent.UserQuotaSet;
 import io.cyxcloud.events.identity.IdentityLimits;
-import io.cyxcloud.events.identity.SealedSecret;
+import io.cyxcloud.events.identity.EncryptedSecret;
 import io.cyxcloud.events.value.Quota;
 import io.cyxcloud.s3.core.policy.IdentityPolicies;
-import io.cyxcloud.s3.core.policy.WrittenPolicies;
+import io.cyxcloud.s3.core.policy.IdentityPolicyStore;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,17 +25,17 @@ public final class AccessKeys {
     /**
  * An existing access key. Its secret is encrypted, as in the log.
  */
-    public record Known(
+    public record StoredKey(
             String accessKey,
-            SealedSecret secret,
+            EncryptedSecret secret,
             String ownerId,
             String userName,
             AccessKeyStatus status) {}
 
-    private final Map<String, Known> keys = new ConcurrentHashMap<>();
+    private final Map<String, StoredKey> keys = new ConcurrentHashMap<>();
     private final Map<String, String> displayNames = new ConcurrentHashMap<>();
     private final Map<String, Quota> quotas = new ConcurrentHashMap<>();
-    private final WrittenPolicies entities = new WrittenPolicies();
+    private final IdentityPolicyStore entities = new IdentityPolicyStore();
 
     /**
  * Applies an event.
@@ -43,7 +43,7 @@ public final class AccessKeys {
  */
     public void apply(IdentityEvent event) {
         switch (event) {
-            case IdentityEvent.OfEntity about -> entities.apply(about);
+            case IdentityEvent.ForEntity about -> entities.apply(about);
             case UserCreated created -> displayNames.put(created.ownerId(), created.displayName());
             case UserDeleted deleted -> {
                 displayNames.remove(deleted.ownerId());
@@ -55,7 +55,7 @@ public final class AccessKeys {
                 require(!keys.containsKey(created.accessKey()), event);
                 keys.put(
                         created.accessKey(),
-                        new Known(
+                        new StoredKey(
                                 created.accessKey(),
                                 created.secret(),
                                 created.ownerId(),
@@ -63,9 +63,9 @@ public final class AccessKeys {
                                 AccessKeyStatus.ACTIVE));
             }
             case AccessKeyStatusChanged changed -> {
-                Known known = keys.get(changed.accessKey());
-                require(known != null, event);
-                keys.put(changed.accessKey(), with(known, changed.status()));
+                StoredKey stored = keys.get(changed.accessKey());
+                require(stored != null, event);
+                keys.put(changed.accessKey(), with(stored, changed.status()));
             }
             case AccessKeyDeleted deleted ->
                     require(keys.remove(deleted.accessKey()) != null, event);
@@ -75,7 +75,7 @@ public final class AccessKeys {
     /**
  * Returns the key if it exists and is active.
  */
-    public Optional<Known> active(String accessKey) {
+    public Optional<StoredKey> active(String accessKey) {
         return Optional.ofNullable(keys.get(accessKey))
                 .filter(key -> key.status() == AccessKeyStatus.ACTIVE);
     }
@@ -83,7 +83,7 @@ public final class AccessKeys {
     /**
  * Returns the policies of the key's user and of that user's groups.
  */
-    public IdentityPolicies policies(Known key) {
+    public IdentityPolicies policies(StoredKey key) {
         return entities.ofUser(key.userName(), key.ownerId());
     }
 
@@ -108,15 +108,15 @@ public final class AccessKeys {
         return quotas.getOrDefault(ownerId, Quota.NONE);
     }
 
-    private static Known with(@Nullable Known key, AccessKeyStatus status) {
+    private static StoredKey with(@Nullable StoredKey key, AccessKeyStatus status) {
         if (key == null) {
             throw new IllegalStateException("unknown access key");
         }
-        return new Known(key.accessKey(), key.secret(), key.ownerId(), key.userName(), status);
+        return new StoredKey(key.accessKey(), key.secret(), key.ownerId(), key.userName(), status);
     }
 
-    private static void require(boolean holds, IdentityEvent event) {
-        if (!holds) {
+    private static void require(boolean condition, IdentityEvent event) {
+        if (!condition) {
             throw new IllegalStateException("identity event is inconsistent with the current state: " + event);
         }
     }

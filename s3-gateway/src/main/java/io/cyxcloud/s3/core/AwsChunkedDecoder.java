@@ -45,9 +45,9 @@ public final class AwsChunkedDecoder {
     private final Map<String, String> trailers = new TreeMap<>();
     private int lineLength;
     private State state = State.SIZE;
-    private long missing; // declared, but not yet covered by a chunk header
-    private long left; 
-    private String claimed = "";
+    private long bodyBytesRemaining; // declared, but not yet covered by a chunk header
+    private long chunkBytesRemaining; 
+    private String claimedSignature = "";
     private boolean trailerVerified;
 
     /**
@@ -62,7 +62,7 @@ public final class AwsChunkedDecoder {
         }
         this.signer = signer;
         this.trailing = mode.trailer();
-        this.missing = decodedLength;
+        this.bodyBytesRemaining = decodedLength;
     }
 
     /**
@@ -154,18 +154,18 @@ public final class AwsChunkedDecoder {
         int semicolon = text.indexOf(';');
         String hex = semicolon < 0 ? text : text.substring(0, semicolon);
         long size = hexSize(hex);
-        claimed = "";
+        claimedSignature = "";
         if (semicolon >= 0 && text.startsWith(SIGNATURE, semicolon + 1)) {
-            claimed = text.substring(semicolon + 1 + SIGNATURE.length()).strip();
+            claimedSignature = text.substring(semicolon + 1 + SIGNATURE.length()).strip();
         }
-        if (signer != null && claimed.isEmpty()) {
+        if (signer != null && claimedSignature.isEmpty()) {
             throw malformed("a chunk has no signature");
         }
-        if (size > missing || (size == 0 && missing > 0)) {
+        if (size > bodyBytesRemaining || (size == 0 && bodyBytesRemaining > 0)) {
             throw S3Error.INCOMPLETE_BODY.failure();
         }
-        missing -= size;
-        left = size;
+        bodyBytesRemaining -= size;
+        chunkBytesRemaining = size;
         if (size > 0) {
             state = State.DATA;
         } else {
@@ -190,15 +190,15 @@ public final class AwsChunkedDecoder {
     }
 
     private void data(ByteBuffer in, ByteBuffer out) {
-        int count = (int) Math.min(left, Math.min(in.remaining(), out.remaining()));
+        int count = (int) Math.min(chunkBytesRemaining, Math.min(in.remaining(), out.remaining()));
         ByteBuffer piece = in.slice(in.position(), count);
         in.position(in.position() + count);
         if (signer != null) {
             chunkHash.update(piece.duplicate());
         }
         out.put(piece);
-        left -= count;
-        if (left == 0) {
+        chunkBytesRemaining -= count;
+        if (chunkBytesRemaining == 0) {
             verifyChunk();
             state = State.DATA_CR;
         }
@@ -206,7 +206,7 @@ public final class AwsChunkedDecoder {
 
     private void verifyChunk() {
         if (signer != null
-                && !Hashes.sameText(signer.chunk(Hashes.hex(chunkHash.digest())), claimed)) {
+                && !Hashes.constantTimeEquals(signer.chunk(Hashes.hex(chunkHash.digest())), claimedSignature)) {
             throw S3Error.SIGNATURE_DOES_NOT_MATCH.failure();
         }
     }
@@ -237,7 +237,7 @@ public final class AwsChunkedDecoder {
     private void verifyTrailer(ChunkSigner chain, String signature) {
         StringBuilder canonical = new StringBuilder();
         trailers.forEach((name, value) -> canonical.append(name + ":" + value + "\n"));
-        if (!Hashes.sameText(chain.trailer(canonical.toString()), signature)) {
+        if (!Hashes.constantTimeEquals(chain.trailer(canonical.toString()), signature)) {
             throw S3Error.SIGNATURE_DOES_NOT_MATCH.failure();
         }
         trailerVerified = true;
@@ -249,7 +249,7 @@ public final class AwsChunkedDecoder {
         }
     }
 
-    private static S3Exception malformed(String why) {
-        return S3Error.INVALID_REQUEST.failure("The aws-chunked framing is malformed: " + why);
+    private static S3Exception malformed(String reason) {
+        return S3Error.INVALID_REQUEST.failure("The aws-chunked framing is malformed: " + reason);
     }
 }

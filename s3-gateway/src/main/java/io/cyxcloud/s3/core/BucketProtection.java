@@ -66,18 +66,18 @@ public final class BucketProtection {
     /**
  * Returns the default encryption of a stored ServerSideEncryptionConfiguration.
  */
-    public static AskedEncryption byDefault(byte[] document) {
+    public static RequestedEncryption defaultEncryption(byte[] document) {
         XmlElement rule =
                 XmlElement.parse(document, "ServerSideEncryptionConfiguration")
                         .all("Rule")
                         .getFirst();
         XmlElement byDefault = rule.child("ApplyServerSideEncryptionByDefault");
         return byDefault != null && "aws:kms".equals(byDefault.childText("SSEAlgorithm"))
-                ? new AskedEncryption.ByManagedKey(
+                ? new RequestedEncryption.SseKms(
                         byDefault.childText(MANAGED_KEY),
                         "",
                         isTrue(rule.childText("BucketKeyEnabled")))
-                : new AskedEncryption.ByOwnKey();
+                : new RequestedEncryption.SseS3();
     }
 
     /**
@@ -94,8 +94,8 @@ public final class BucketProtection {
     /**
  * Returns whether the named setting is enabled in a stored PublicAccessBlockConfiguration.
  */
-    public static boolean isBlocked(byte[] document, String what) {
-        return isTrue(XmlElement.parse(document, "PublicAccessBlockConfiguration").childText(what));
+    public static boolean isBlocked(byte[] document, String setting) {
+        return isTrue(XmlElement.parse(document, "PublicAccessBlockConfiguration").childText(setting));
     }
 
     private static boolean isTrue(@Nullable String text) {

@@ -11,7 +11,7 @@ public sealed interface ByteRange {
     /**
  * The entire object (status 200).
  */
-    record Whole() implements ByteRange {}
+    record Full() implements ByteRange {}
 
     /**
  * Bytes {@code first} to {@code last} inclusive, both within the object (status 206).
@@ -41,17 +41,17 @@ public sealed interface ByteRange {
     static ByteRange of(@Nullable String header, long sizeBytes) {
         Matcher form = FORM.matcher(header == null ? "" : header.strip());
         if (!form.matches()) {
-            return new Whole();
+            return new Full();
         }
         String from = form.group(1);
         String to = form.group(2);
         if (from.isEmpty()) {
-            return to.isEmpty() ? new Whole() : suffix(saturated(to), sizeBytes);
+            return to.isEmpty() ? new Full() : suffix(saturated(to), sizeBytes);
         }
         long first = saturated(from);
         long last = to.isEmpty() ? Long.MAX_VALUE : saturated(to);
         if (last < first) {
-            return new Whole();
+            return new Full();
         }
         return first >= sizeBytes
                 ? new Unsatisfiable()

@@ -41,14 +41,14 @@ public final class CanonicalRequest {
 
     private static String value(Headers headers, String name) {
         return headers.all(name).stream()
-                .map(CanonicalRequest::fold)
+                .map(CanonicalRequest::collapseWhitespace)
                 .collect(Collectors.joining(","));
     }
 
     /**
  * Trims the value and collapses each run of white space to one space.
  */
-    private static String fold(String value) {
+    private static String collapseWhitespace(String value) {
         StringBuilder out = new StringBuilder(value.length());
         for (String word : value.strip().split("[ \t]+", -1)) {
             out.append(out.isEmpty() ? "" : " ").append(word);

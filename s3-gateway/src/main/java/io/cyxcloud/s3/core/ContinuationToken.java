@@ -9,13 +9,13 @@ import java.util.Base64;
  * The ListObjectsV2 continuation token: a format byte and the previous page's last key, in URL-safe Base64.
  */
 public final class ContinuationToken {
-    private static final byte FORM = 1;
+    private static final byte FORMAT_VERSION = 1;
 
     private ContinuationToken() {}
 
     public static String encode(String startAfter) {
         byte[] key = startAfter.getBytes(StandardCharsets.UTF_8);
-        byte[] token = ByteBuffer.allocate(1 + key.length).put(FORM).put(key).array();
+        byte[] token = ByteBuffer.allocate(1 + key.length).put(FORMAT_VERSION).put(key).array();
         return Base64.getUrlEncoder().withoutPadding().encodeToString(token);
     }
 
@@ -26,7 +26,7 @@ public final class ContinuationToken {
     public static String decode(String token) {
         try {
             ByteBuffer raw = ByteBuffer.wrap(Base64.getUrlDecoder().decode(token));
-            if (raw.hasRemaining() && raw.get() == FORM) {
+            if (raw.hasRemaining() && raw.get() == FORMAT_VERSION) {
                 return StandardCharsets.UTF_8.newDecoder().decode(raw).toString();
             }
         } catch (IllegalArgumentException | CharacterCodingException e) {

@@ -41,10 +41,10 @@ public record CorsRules(List<Rule> rules) {
             exposed = List.copyOf(exposed);
         }
 
-        private boolean allows(String origin, String method, List<String> asked) {
+        private boolean allows(String origin, String method, List<String> requestedHeaders) {
             return methods.contains(method)
                     && origins.stream().anyMatch(pattern -> matches(pattern, origin))
-                    && asked.stream()
+                    && requestedHeaders.stream()
                             .allMatch(name ->
                                     headers.stream().anyMatch(pattern -> matches(pattern, name)));
         }
@@ -52,25 +52,25 @@ public record CorsRules(List<Rule> rules) {
         /**
  * Returns the CORS response headers for a request from this origin.
  */
-        public Map<String, String> answer(String origin) {
-            Map<String, String> answer = new TreeMap<>();
+        public Map<String, String> responseHeaders(String origin) {
+            Map<String, String> response = new TreeMap<>();
             if (origins.contains(ANY)) {
-                answer.put("Access-Control-Allow-Origin", ANY);
+                response.put("Access-Control-Allow-Origin", ANY);
             } else {
-                answer.put("Access-Control-Allow-Origin", origin);
-                answer.put("Access-Control-Allow-Credentials", "true");
+                response.put("Access-Control-Allow-Origin", origin);
+                response.put("Access-Control-Allow-Credentials", "true");
             }
-            answer.put("Access-Control-Allow-Methods", String.join(", ", methods));
+            response.put("Access-Control-Allow-Methods", String.join(", ", methods));
             if (!exposed.isEmpty()) {
-                answer.put("Access-Control-Expose-Headers", String.join(", ", exposed));
+                response.put("Access-Control-Expose-Headers", String.join(", ", exposed));
             }
             if (maxAgeSeconds != null) {
-                answer.put("Access-Control-Max-Age", maxAgeSeconds.toString());
+                response.put("Access-Control-Max-Age", maxAgeSeconds.toString());
             }
-            answer.put(
+            response.put(
                     "Vary",
                     "Origin, Access-Control-Request-Headers, Access-Control-Request-Method");
-            return answer;
+            return response;
         }
     }
 
@@ -120,8 +120,8 @@ public record CorsRules(List<Rule> rules) {
  * @param headers the headers that a preflight request lists; empty for other requests
  */
     public Optional<Rule> find(String origin, String method, List<String> headers) {
-        List<String> asked = headers.stream().map(h -> h.toLowerCase(Locale.ROOT)).toList();
-        return rules.stream().filter(rule -> rule.allows(origin, method, asked)).findFirst();
+        List<String> requestedHeaders = headers.stream().map(h -> h.toLowerCase(Locale.ROOT)).toList();
+        return rules.stream().filter(rule -> rule.allows(origin, method, requestedHeaders)).findFirst();
     }
 
     /**
@@ -185,10 +185,10 @@ public record CorsRules(List<Rule> rules) {
         throw S3Error.MALFORMED_XML.failure();
     }
 
-    private static void requireOneWildcard(String what, String pattern) {
+    private static void requireOneWildcard(String element, String pattern) {
         if (pattern.indexOf(ANY) != pattern.lastIndexOf(ANY)) {
             throw S3Error.INVALID_REQUEST.failure(
-                    "%s \"%s\" can not have more than one wildcard.".formatted(what, pattern));
+                    "%s \"%s\" can not have more than one wildcard.".formatted(element, pattern));
         }
     }
 

@@ -59,9 +59,9 @@ public record Credential(
     /**
  * Returns a copy with the given identity policies.
  */
-    public Credential with(IdentityPolicies written) {
+    public Credential with(IdentityPolicies userPolicies) {
         return new Credential(
-                accessKey, secretKey, ownerId, userName, displayName, written, session, root);
+                accessKey, secretKey, ownerId, userName, displayName, userPolicies, session, root);
     }
 
     /**

@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
  * A customer-provided encryption key (SSE-C) from a request's headers. The key never appears in a response or a string representation.
  */
 public final class CustomerKey {
-    private static final String OF_REQUEST = "x-amz-server-side-encryption-customer-";
-    private static final String OF_SOURCE = "x-amz-copy-source-server-side-encryption-customer-";
+    private static final String REQUEST_PREFIX = "x-amz-server-side-encryption-customer-";
+    private static final String COPY_SOURCE_PREFIX = "x-amz-copy-source-server-side-encryption-customer-";
     private static final String CIPHER = "AES256";
     private static final int KEY_BYTES = 32;
 
     private static final Pattern KEY_LINE =
-            Pattern.compile("(?m)^((?:%s|%s)key):.*$".formatted(OF_REQUEST, OF_SOURCE));
+            Pattern.compile("(?m)^((?:%s|%s)key):.*$".formatted(REQUEST_PREFIX, COPY_SOURCE_PREFIX));
 
     private static final Pattern KEY_PARAMETER =
             Pattern.compile("(-customer-key=)[^&\\n]*", Pattern.CASE_INSENSITIVE);
@@ -33,14 +33,14 @@ public final class CustomerKey {
  * @throws S3Exception InvalidArgument or InvalidEncryptionAlgorithmError
  */
     public static @Nullable CustomerKey of(Headers headers) {
-        return of(headers, OF_REQUEST);
+        return of(headers, REQUEST_PREFIX);
     }
 
     /**
  * Returns the key for the source of a copy, or null if the headers have none.
  */
     public static @Nullable CustomerKey ofSource(Headers headers) {
-        return of(headers, OF_SOURCE);
+        return of(headers, COPY_SOURCE_PREFIX);
     }
 
     /**
@@ -53,14 +53,14 @@ public final class CustomerKey {
     /**
  * Returns the response headers, which identify the key only by its MD5.
  */
-    public Map<String, String> answer() {
-        return Map.of(OF_REQUEST + "algorithm", CIPHER, OF_REQUEST + "key-MD5", md5);
+    public Map<String, String> responseHeaders() {
+        return Map.of(REQUEST_PREFIX + "algorithm", CIPHER, REQUEST_PREFIX + "key-MD5", md5);
     }
 
     /**
  * Redacts keys from a canonical request, because clients log the errors that contain it.
  */
-    static String hidden(String canonical) {
+    static String redact(String canonical) {
         String headersHidden = KEY_LINE.matcher(canonical).replaceAll("$1:(hidden)");
         return KEY_PARAMETER.matcher(headersHidden).replaceAll("$1(hidden)");
     }
@@ -126,14 +126,14 @@ public final class CustomerKey {
  * Builds an error that does not echo the header's value, which may be the key.
  */
     private static S3Exception invalid(
-            String header, @Nullable String demand, @Nullable String message) {
+            String header, @Nullable String requirement, @Nullable String message) {
         return S3Error.INVALID_ARGUMENT
                 .failure(
                         message != null
                                 ? message
                                 : "Requests specifying Server Side Encryption with Customer"
                                         + " provided keys "
-                                        + demand)
+                                        + requirement)
                 .with("ArgumentName", header);
     }
 }

@@ -64,7 +64,7 @@ public final class Hashes {
     /**
  * Compares two strings in time that does not depend on where they differ.
  */
-    public static boolean sameText(String a, String b) {
+    public static boolean constantTimeEquals(String a, String b) {
         return MessageDigest.isEqual(
                 a.getBytes(StandardCharsets.UTF_8), b.getBytes(StandardCharsets.UTF_8));
     }

@@ -24,7 +24,7 @@ public final class Preconditions {
  * @param etag the object's ETag, without quotes
  * @param nowMs the current time; an If-Modified-Since date after it is ignored
  */
-    public static Outcome judge(
+    public static Outcome evaluate(
             Headers headers, String prefix, String etag, long modifiedMs, long nowMs) {
         long modifiedSeconds = Math.floorDiv(modifiedMs, 1000L);
         String ifMatch = headers.first(prefix + "if-match");

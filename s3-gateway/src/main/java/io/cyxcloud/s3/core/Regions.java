@@ -13,9 +13,9 @@ public record Regions(String own, Map<String, List<String>> datacenters) {
     public Regions {
         datacenters = Map.copyOf(datacenters);
         check(own);
-        datacenters.forEach((name, places) -> {
+        datacenters.forEach((name, regionDatacenters) -> {
             check(name);
-            if (places.isEmpty()) {
+            if (regionDatacenters.isEmpty()) {
                 throw new IllegalArgumentException("region " + name + ": no datacenters");
             }
         });
@@ -43,7 +43,7 @@ public record Regions(String own, Map<String, List<String>> datacenters) {
  * Returns a bucket's region.
  * @param constraint the bucket's location constraint, or an empty string
  */
-    public String named(String constraint) {
+    public String regionOf(String constraint) {
         return constraint.isEmpty() ? own : constraint;
     }
 
@@ -52,7 +52,7 @@ public record Regions(String own, Map<String, List<String>> datacenters) {
  * @throws S3Exception ServiceUnavailable if the region is not configured
  */
     public StorageClass bind(StorageClass rules, String constraint) {
-        String region = named(constraint);
+        String region = regionOf(constraint);
         if (!has(region)) {
             throw S3Error.SERVICE_UNAVAILABLE.failure(
                     "This endpoint does not know the datacenters of the bucket's region, %s.".formatted(region) + " Add them to cluster.regions.");

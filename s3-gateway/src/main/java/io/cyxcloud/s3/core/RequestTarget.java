@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
  */
 public final class RequestTarget {
     private static final int CHARS_MAX = 1_024;
-    private static final String CUT = "...[truncated]";
+    private static final String TRUNCATION_MARKER = "...[truncated]";
     private static final Pattern SECRETS =
             Pattern.compile(
                     "((?:X-Amz-Signature|X-Amz-Security-Token|Signature|-customer-key)=)[^&]*",
@@ -18,16 +18,16 @@ public final class RequestTarget {
     /**
  * Redacts signatures, tokens and customer keys, and truncates the result to 1,024 characters.
  */
-    public static String kept(String target) {
-        String kept =
+    public static String sanitize(String target) {
+        String redacted =
                 target.indexOf('?') < 0 ? target : SECRETS.matcher(target).replaceAll("$1...");
-        return shortened(kept, CHARS_MAX);
+        return truncate(redacted, CHARS_MAX);
     }
 
     /**
  * Truncates text to {@code charsMax} characters for the access log, and marks the truncation.
  */
-    public static String shortened(String text, int charsMax) {
-        return text.length() <= charsMax ? text : text.substring(0, charsMax - CUT.length()) + CUT;
+    public static String truncate(String text, int charsMax) {
+        return text.length() <= charsMax ? text : text.substring(0, charsMax - TRUNCATION_MARKER.length()) + TRUNCATION_MARKER;
     }
 }

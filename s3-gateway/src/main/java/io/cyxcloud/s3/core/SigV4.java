@@ -91,9 +91,9 @@ public record SigV4(Regions regions) {
                             + " Signature query string parameter or the Authorization header"
                             + " should be specified");
         }
-        Claim claim =
-                authorization == null ? Claim.ofQuery(head.query()) : Claim.ofHeader(authorization);
-        String amzDate = presigned ? Claim.required(head.query(), "X-Amz-Date") : date(head);
+        SignatureClaim claim =
+                authorization == null ? SignatureClaim.ofQuery(head.query()) : SignatureClaim.ofHeader(authorization);
+        String amzDate = presigned ? SignatureClaim.required(head.query(), "X-Amz-Date") : date(head);
         checkScope(claim, amzDate);
         checkTime(head.query(), presigned, amzDate, nowMs);
         checkSignedHeaders(head.headers(), claim);
@@ -125,11 +125,11 @@ public record SigV4(Regions regions) {
         if (authorization == null) {
             throw S3Error.ACCESS_DENIED.failure("Request is missing Authentication Token");
         }
-        Claim claim = Claim.ofHeader(authorization);
+        SignatureClaim claim = SignatureClaim.ofHeader(authorization);
         String amzDate = date(head);
         SigningScope scope = claim.scope();
         if (!FORM_SERVICES.contains(scope.service())) {
-            throw Claim.malformed(
+            throw SignatureClaim.malformed(
                     false,
                     "incorrect service \"%s\"; expecting one of %s"
                             .formatted(scope.service(), FORM_SERVICES));
@@ -144,7 +144,7 @@ public record SigV4(Regions regions) {
     }
 
     private static Credential credential(
-            RequestHead head, Claim claim, Credentials credentials, long nowMs) {
+            RequestHead head, SignatureClaim claim, Credentials credentials, long nowMs) {
         String token =
                 claim.presigned()
                         ? head.query().first("X-Amz-Security-Token")
@@ -153,16 +153,16 @@ public record SigV4(Regions regions) {
     }
 
     private static void checkSignature(
-            RequestHead head, Claim claim, String payloadHash, String amzDate, SigningKey key) {
+            RequestHead head, SignatureClaim claim, String payloadHash, String amzDate, SigningKey key) {
         String canonical = CanonicalRequest.of(head, claim.signedHeaders(), payloadHash);
         String toSign = CanonicalRequest.stringToSign(canonical, amzDate, claim.scope());
-        if (!Hashes.sameText(key.sign(toSign), claim.signature())) {
+        if (!Hashes.constantTimeEquals(key.sign(toSign), claim.signature())) {
             throw S3Error.SIGNATURE_DOES_NOT_MATCH
                     .failure()
                     .with("AWSAccessKeyId", claim.accessKey())
                     .with("StringToSign", toSign)
                     .with("SignatureProvided", claim.signature())
-                    .with("CanonicalRequest", CustomerKey.hidden(canonical));
+                    .with("CanonicalRequest", CustomerKey.redact(canonical));
         }
     }
 
@@ -199,17 +199,17 @@ public record SigV4(Regions regions) {
                 "AWS authentication requires a valid Date or x-amz-date header");
     }
 
-    private void checkScope(Claim claim, String amzDate) {
+    private void checkScope(SignatureClaim claim, String amzDate) {
         SigningScope scope = claim.scope();
         if (!regions.has(scope.region())) {
-            throw Claim.malformed(
+            throw SignatureClaim.malformed(
                             claim.presigned(),
                             "the region '%s' is wrong; expecting '%s'"
                                     .formatted(scope.region(), regions.own()))
                     .with("Region", regions.own());
         }
         if (!scope.service().equals(SERVICE)) {
-            throw Claim.malformed(
+            throw SignatureClaim.malformed(
                     claim.presigned(),
                     "incorrect service \"%s\". This endpoint belongs to \"s3\"."
                             .formatted(scope.service()));
@@ -217,10 +217,10 @@ public record SigV4(Regions regions) {
         checkDate(claim, amzDate);
     }
 
-    private static void checkDate(Claim claim, String amzDate) {
+    private static void checkDate(SignatureClaim claim, String amzDate) {
         String date = claim.scope().date();
         if (!amzDate.startsWith(date)) {
-            throw Claim.malformed(
+            throw SignatureClaim.malformed(
                     claim.presigned(),
                     "Invalid credential date \"%s\". This date is not the same as X-Amz-Date: \"%s\"."
                             .formatted(date, amzDate));
@@ -249,7 +249,7 @@ public record SigV4(Regions regions) {
     }
 
     private static void checkExpiry(Query query, long signedAtMs, long nowMs) {
-        String text = Claim.required(query, "X-Amz-Expires");
+        String text = SignatureClaim.required(query, "X-Amz-Expires");
         long seconds;
         try {
             seconds = Long.parseLong(text);
@@ -277,17 +277,17 @@ public record SigV4(Regions regions) {
         }
     }
 
-    private static boolean isHeeded(String name) {
+    private static boolean mustBeSigned(String name) {
         return name.equals("host") || name.startsWith("x-amz-") || name.startsWith("x-cyx-");
     }
 
     /**
  * Requires that Host and all x-amz-* and x-cyx-* headers are signed.
  */
-    private static void checkSignedHeaders(Headers headers, Claim claim) {
+    private static void checkSignedHeaders(Headers headers, SignatureClaim claim) {
         List<String> missing =
                 headers.names().stream()
-                        .filter(SigV4::isHeeded)
+                        .filter(SigV4::mustBeSigned)
                         // this header's value is part of the canonical request anyway
                         .filter(name -> !(claim.presigned() && name.equals(CONTENT_SHA256)))
                         .filter(name -> !claim.signedHeaders().contains(name))

@@ -19,9 +19,9 @@ public record SigningScope(String date, String region, String service) {
  */
     public SigningKey key(String secretKey) {
         byte[] seed = ("AWS4" + secretKey).getBytes(StandardCharsets.UTF_8);
-        byte[] dated = Hashes.hmacSha256(seed, date);
-        byte[] regional = Hashes.hmacSha256(dated, region);
-        byte[] serving = Hashes.hmacSha256(regional, service);
-        return new SigningKey(Hashes.hmacSha256(serving, TERMINATOR));
+        byte[] dateKey = Hashes.hmacSha256(seed, date);
+        byte[] regionKey = Hashes.hmacSha256(dateKey, region);
+        byte[] serviceKey = Hashes.hmacSha256(regionKey, service);
+        return new SigningKey(Hashes.hmacSha256(serviceKey, TERMINATOR));
     }
 }

@@ -19,7 +19,7 @@ public final class UploadChecksums {
  * Returns the checksum that CreateMultipartUpload requests, or null if there is none.
  * @throws S3Exception InvalidRequest
  */
-    public static @Nullable UploadChecksum asked(Headers headers) {
+    public static @Nullable UploadChecksum requested(Headers headers) {
         String name = headers.first(ALGORITHM);
         ChecksumType type = type(headers);
         if (name == null) {
@@ -36,8 +36,8 @@ public final class UploadChecksums {
                     "Checksum algorithm provided is unsupported. Please try again with any of"
                             + " the valid types: [CRC32, CRC32C, CRC64NVME, SHA1, SHA256]");
         }
-        ChecksumType chosen = type == null ? byDefault(algorithm) : type;
-        if (!UploadChecksum.isPossible(algorithm.name(), chosen)) {
+        ChecksumType chosen = type == null ? defaultType(algorithm) : type;
+        if (!UploadChecksum.isSupported(algorithm.name(), chosen)) {
             throw S3Error.INVALID_REQUEST.failure(
                     "The %s checksum type cannot be used with the %s checksum algorithm."
                             .formatted(chosen, lower(algorithm)));
@@ -45,7 +45,7 @@ public final class UploadChecksums {
         return new UploadChecksum(algorithm.name(), chosen);
     }
 
-    private static ChecksumType byDefault(ChecksumAlgorithm algorithm) {
+    private static ChecksumType defaultType(ChecksumAlgorithm algorithm) {
         return algorithm == ChecksumAlgorithm.CRC64NVME
                 ? ChecksumType.FULL_OBJECT
                 : ChecksumType.COMPOSITE;
@@ -67,7 +67,7 @@ public final class UploadChecksums {
     /**
  * Returns whether CompleteMultipartUpload has any header about the object's checksum.
  */
-    public static boolean areMentioned(Headers headers) {
+    public static boolean arePresent(Headers headers) {
         return headers.has(TYPE) || !given(headers).isEmpty();
     }
 

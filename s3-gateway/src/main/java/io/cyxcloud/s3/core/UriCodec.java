@@ -65,8 +65,8 @@ public final class UriCodec {
         return decode(text, true);
     }
 
-    private static String decode(String text, boolean plusIsBlank) {
-        if (text.indexOf('%') < 0 && (!plusIsBlank || text.indexOf('+') < 0) && isAscii(text)) {
+    private static String decode(String text, boolean plusIsSpace) {
+        if (text.indexOf('%') < 0 && (!plusIsSpace || text.indexOf('+') < 0) && isAscii(text)) {
             return text;
         }
         byte[] raw = text.getBytes(StandardCharsets.UTF_8);
@@ -84,7 +84,7 @@ public final class UriCodec {
                 out.put((byte) (high << 4 | low));
                 i += 2;
             } else {
-                out.put(plusIsBlank && raw[i] == '+' ? (byte) ' ' : raw[i]);
+                out.put(plusIsSpace && raw[i] == '+' ? (byte) ' ' : raw[i]);
             }
         }
         try {

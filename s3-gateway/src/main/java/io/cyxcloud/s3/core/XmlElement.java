@@ -40,7 +40,7 @@ public record XmlElement(String name, String text, List<XmlElement> children) {
                 reader.close();
             }
         } catch (XMLStreamException | RuntimeException e) {
-            throw e instanceof S3Exception refused ? refused : S3Error.MALFORMED_XML.failure();
+            throw e instanceof S3Exception rejected ? rejected : S3Error.MALFORMED_XML.failure();
         }
     }
 

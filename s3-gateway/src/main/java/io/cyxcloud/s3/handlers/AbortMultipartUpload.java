@@ -11,8 +11,8 @@ final class AbortMultipartUpload implements OperationHandler {
     public Reply handle(S3Call call) {
         Backend backend = call.backend();
         UploadId upload = Parameters.uploadId(call.query());
-        call.requireFound(Parts.row(call, call.bucket(), upload).template());
-        Failures.accepted(
+        call.authorizeFound(Parts.row(call, call.bucket(), upload).template());
+        S3ErrorMapper.accepted(
                 backend.metadata()
                         .execute(
                                 new ObjectCommand.AbortUpload(

@@ -11,8 +11,8 @@ import java.io.IOException;
 public interface AccountService {
     /**
  * Handles a request and returns its response, which may be an error response. Blocks until done.
- * @param notes receives the caller's identity
+ * @param context receives the caller's identity
  */
-    Reply answer(RequestHead head, RequestBody body, Peer peer, RequestNotes notes)
+    Reply handle(RequestHead head, RequestBody body, Peer peer, RequestContext context)
             throws IOException;
 }

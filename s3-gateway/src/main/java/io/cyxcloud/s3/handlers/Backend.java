@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  * @param ids supplies random ids
  * @param ownership the default object ownership setting of new buckets
  * @param credentials looks up access keys and owner names
- * @param customerKeysInClear whether SSE-C keys are accepted over a network without TLS
+ * @param customerKeysWithoutTls whether SSE-C keys are accepted over a network without TLS
  * @param lifecycleDayMs the length of a day in new lifecycle configurations
  * @param notificationTargets the names of the configured notification targets
  * @param bucketsPerUserMax the bucket limit of users whose quota sets none; 0 for no limit
@@ -42,32 +42,32 @@ public record Backend(
         Supplier<UUID> ids,
         Ownership ownership,
         Credentials credentials,
-        boolean customerKeysInClear,
+        boolean customerKeysWithoutTls,
         long lifecycleDayMs,
         Set<String> notificationTargets,
         int bucketsPerUserMax) {
     /**
  * Returns a copy that wraps data keys with the chosen key.
  */
-    Backend with(KeyChoice choice) {
-        return on(metadata, writer.with(choice), reader.with(choice), inline.with(choice));
+    Backend withKey(KeyChoice choice) {
+        return copyWith(metadata, writer.with(choice), reader.with(choice), inline.with(choice));
     }
 
     /**
  * Returns a copy that labels new streams with their origin.
  */
-    Backend writing(StreamOrigin origin) {
-        return on(metadata, writer.writing(origin), reader, inline);
+    Backend withOrigin(StreamOrigin origin) {
+        return copyWith(metadata, writer.withOrigin(origin), reader, inline);
     }
 
     /**
  * Returns a copy that allows stale metadata reads.
  */
     Backend staleOk() {
-        return on(metadata.staleOk(), writer, reader.staleOk(), inline);
+        return copyWith(metadata.staleOk(), writer, reader.staleOk(), inline);
     }
 
-    private Backend on(
+    private Backend copyWith(
             Metadata otherMetadata,
             StreamWriter otherWriter,
             StreamReader otherReader,
@@ -83,7 +83,7 @@ public record Backend(
                 ids,
                 ownership,
                 credentials,
-                customerKeysInClear,
+                customerKeysWithoutTls,
                 lifecycleDayMs,
                 notificationTargets,
                 bucketsPerUserMax);

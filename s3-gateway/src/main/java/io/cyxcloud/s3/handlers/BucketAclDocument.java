@@ -1,9 +1,9 @@
 package io.cyxcloud.s3.handlers;
 
-import io.cyxcloud.events.object.AccessList;
+import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.s3.core.Owner;
-import io.cyxcloud.s3.core.acl.AclGrammar;
+import io.cyxcloud.s3.core.acl.AclParser;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -16,15 +16,15 @@ final class BucketAclDocument {
     /**
  * Encodes an ACL. Returns null for the default owner-only ACL.
  */
-    static @Nullable Bytes of(AccessList list) {
-        if (list.equals(AccessList.ofOwner(list.owner()))) {
+    static @Nullable Bytes encode(Acl acl) {
+        if (acl.equals(Acl.ofOwner(acl.owner()))) {
             return null;
         }
-        String document = AclGrammar.document(list, id -> new Owner(id, id));
+        String document = AclParser.document(acl, id -> new Owner(id, id));
         return Bytes.copyOf(document.getBytes(StandardCharsets.UTF_8));
     }
 
-    static AccessList parse(Bytes document, String owner) {
-        return AclGrammar.parse(document.toArray(), owner);
+    static Acl parse(Bytes document, String owner) {
+        return AclParser.parse(document.toArray(), owner);
     }
 }

@@ -42,13 +42,13 @@ final class BucketLogging implements OperationHandler {
                             S3Error.INVALID_TARGET_BUCKET);
             requireGrantable(call, logs, target.grants());
         }
-        BucketDocument.set(call, bucket, BucketSetting.LOGGING, document(target));
+        BucketSettingHandler.set(call, bucket, BucketSetting.LOGGING, document(target));
         return Reply.empty(200);
     }
 
     private static void requireGrantable(S3Call call, BucketRow logs, List<Grant> grants) {
         if (!grants.isEmpty()
-                && !BucketPolicies.acls(call.backend().metadata(), logs).ownership().listsCount()) {
+                && !BucketAccessCache.acls(call.backend().metadata(), logs).ownership().aclsEnabled()) {
             throw S3Error.ACCESS_CONTROL_LIST_NOT_SUPPORTED.failure();
         }
         ObjectAcls.requireAllowed(call, logs.name(), grants);

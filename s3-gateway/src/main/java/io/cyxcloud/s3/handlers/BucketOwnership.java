@@ -20,14 +20,14 @@ final class BucketOwnership implements OperationHandler {
         return switch (call.head().method()) {
             case "PUT" -> {
                 Ownership ownership = Ownership.parse(call.document(DOCUMENT_BYTES_MAX));
-                if (!ownership.listsCount() && hasList(call, bucket)) {
+                if (!ownership.aclsEnabled() && hasCustomAcl(call, bucket)) {
                     throw S3Error.INVALID_BUCKET_ACL_WITH_OWNERSHIP.failure();
                 }
                 set(call, bucket, ownership);
                 yield Reply.empty(200);
             }
             case "DELETE" -> {
-                BucketDocument.set(call, bucket, BucketSetting.OWNERSHIP_CONTROLS, null);
+                BucketSettingHandler.set(call, bucket, BucketSetting.OWNERSHIP_CONTROLS, null);
                 yield Reply.empty(204);
             }
             default ->
@@ -46,13 +46,13 @@ final class BucketOwnership implements OperationHandler {
 
     static void set(S3Call call, BucketRow bucket, Ownership ownership) {
         byte[] document = ownership.document().getBytes(StandardCharsets.UTF_8);
-        BucketDocument.set(call, bucket, BucketSetting.OWNERSHIP_CONTROLS, Bytes.copyOf(document));
+        BucketSettingHandler.set(call, bucket, BucketSetting.OWNERSHIP_CONTROLS, Bytes.copyOf(document));
     }
 
     /**
  * Returns whether the bucket has an ACL other than the owner-only default.
  */
-    private static boolean hasList(S3Call call, BucketRow bucket) {
+    private static boolean hasCustomAcl(S3Call call, BucketRow bucket) {
         return call.backend().metadata().setting(bucket.name(), BucketSetting.ACL).isPresent();
     }
 }

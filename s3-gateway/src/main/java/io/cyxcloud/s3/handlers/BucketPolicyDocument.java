@@ -40,7 +40,7 @@ final class BucketPolicyDocument implements OperationHandler {
     static Reply status(S3Call call) {
         BucketRow bucket = call.bucketRow();
         boolean isPublic =
-                BucketPolicies.acls(call.backend().metadata(), bucket).isPublic()
+                BucketAccessCache.acls(call.backend().metadata(), bucket).isPublic()
                         || call.backend()
                                 .metadata()
                                 .setting(bucket.name(), BucketSetting.POLICY)
@@ -56,7 +56,7 @@ final class BucketPolicyDocument implements OperationHandler {
         BucketPolicy policy = BucketPolicy.parse(document, bucket.name());
         boolean blocked =
                 policy.isPublic()
-                        && BucketPolicies.isBlocked(
+                        && BucketAccessCache.isBlocked(
                                 call.backend().metadata(), bucket.name(), "BlockPublicPolicy");
         if (blocked) {
             throw S3Error.ACCESS_DENIED.failure(
@@ -67,7 +67,7 @@ final class BucketPolicyDocument implements OperationHandler {
     }
 
     private static Reply set(S3Call call, BucketRow bucket, @Nullable Bytes document) {
-        BucketDocument.set(call, bucket, BucketSetting.POLICY, document);
+        BucketSettingHandler.set(call, bucket, BucketSetting.POLICY, document);
         return Reply.empty(204);
     }
 

@@ -18,7 +18,7 @@ import io.cyxcloud.s3.core.S3Error;
 import io.cyxcloud.s3.core.UploadChecksums;
 import io.cyxcloud.s3.core.XmlElement;
 import io.cyxcloud.s3.core.XmlWriter;
-import io.cyxcloud.s3.core.lifecycle.LifecycleText;
+import io.cyxcloud.s3.core.lifecycle.LifecycleFormatter;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +40,7 @@ final class CompleteMultipartUpload implements OperationHandler {
     /**
  * A part as listed in the request, with any checksums that the client supplied.
  */
-    private record Listed(PartReference reference, Map<String, String> checksums) {}
+    private record RequestedPart(PartReference reference, Map<String, String> checksums) {}
 
     @Override
     public Reply handle(S3Call call) throws IOException {
@@ -49,17 +49,17 @@ final class CompleteMultipartUpload implements OperationHandler {
         BucketId bucket = call.bucket();
         XmlElement request =
                 XmlElement.parse(
-                        call.documentAboutChecksum(DOCUMENT_BYTES_MAX), "CompleteMultipartUpload");
-        List<Listed> listed =
-                request.all("Part").stream().map(CompleteMultipartUpload::listed).toList();
-        if (listed.isEmpty() || listed.size() > UploadPart.NUMBER_MAX) {
+                        call.documentIgnoringChecksum(DOCUMENT_BYTES_MAX), "CompleteMultipartUpload");
+        List<RequestedPart> requestedParts =
+                request.all("Part").stream().map(CompleteMultipartUpload::parsePart).toList();
+        if (requestedParts.isEmpty() || requestedParts.size() > UploadPart.NUMBER_MAX) {
             throw S3Error.MALFORMED_XML.failure();
         }
         if (call.headers().has(OBJECT_SIZE)
-                || listed.stream().anyMatch(part -> !part.checksums().isEmpty())) {
-            checkParts(call, bucket, upload, listed);
+                || requestedParts.stream().anyMatch(part -> !part.checksums().isEmpty())) {
+            checkParts(call, bucket, upload, requestedParts);
         }
-        call.requireRoom(1, 0); // the parts' bytes were checked against the quota on upload
+        call.reserveQuota(1, 0); // the parts' bytes were checked against the quota on upload
         Backend backend = call.backend();
         // null if the upload was completed or aborted; the command determines which
         ObjectTemplate template =
@@ -67,7 +67,7 @@ final class CompleteMultipartUpload implements OperationHandler {
                         .parts(bucket, call.key(), upload, 0, 0)
                         .map(page -> page.upload().template())
                         .orElse(null);
-        BodyKey key = template == null ? null : BodyKey.ofPart(call, template);
+        BodyEncryption key = template == null ? null : BodyEncryption.ofPart(call, template);
         String expected = template == null ? null : expectedChecksum(call, template);
         ObjectReply reply =
                 backend.metadata()
@@ -78,7 +78,7 @@ final class CompleteMultipartUpload implements OperationHandler {
                                         call.key(),
                                         upload,
                                         backend.versionId(),
-                                        listed.stream().map(Listed::reference).toList(),
+                                        requestedParts.stream().map(RequestedPart::reference).toList(),
                                         condition,
                                         backend.nowMs().getAsLong(),
                                         expected));
@@ -86,13 +86,13 @@ final class CompleteMultipartUpload implements OperationHandler {
         if (template == null) {
             checkCompleted(call, written);
         }
-        Map<String, String> headers = new TreeMap<>(VersionParameter.ofNew(written.name()));
-        headers.putAll(key == null ? BodyKey.answer(written.encryption()) : key.answer());
-        headers.putAll(LifecycleText.headers(written.expiry()));
+        Map<String, String> headers = new TreeMap<>(VersionParameter.headerForWrite(written.name()));
+        headers.putAll(key == null ? BodyEncryption.responseHeadersFor(written.encryption()) : key.responseHeaders());
+        headers.putAll(LifecycleFormatter.headers(written.expiry()));
         return new Reply.Document(200, headers, result(call, written));
     }
 
-    private static Listed listed(XmlElement part) {
+    private static RequestedPart parsePart(XmlElement part) {
         String number = part.childText("PartNumber");
         String etag = part.childText("ETag");
         if (number == null || etag == null) {
@@ -106,7 +106,7 @@ final class CompleteMultipartUpload implements OperationHandler {
             }
         }
         try {
-            return new Listed(
+            return new RequestedPart(
                     new PartReference(
                             Integer.parseInt(number.strip()), Preconditions.unquote(etag)),
                     checksums);
@@ -119,7 +119,7 @@ final class CompleteMultipartUpload implements OperationHandler {
  * Returns the object checksum that the client expects, or null if none applies.
  */
     private static @Nullable String expectedChecksum(S3Call call, ObjectTemplate template) {
-        return UploadChecksums.areMentioned(call.headers())
+        return UploadChecksums.arePresent(call.headers())
                 ? UploadChecksums.expected(call.headers(), template.checksum())
                 : null;
     }
@@ -128,7 +128,7 @@ final class CompleteMultipartUpload implements OperationHandler {
      * Verifies the listed checksums and the object size. The ETags pin the parts until the commit.
      */
     private static void checkParts(
-            S3Call call, BucketId bucket, UploadId upload, List<Listed> listed) {
+            S3Call call, BucketId bucket, UploadId upload, List<RequestedPart> requestedParts) {
         Map<Integer, UploadPart> parts = new TreeMap<>();
         int after = 0;
         boolean more = true;
@@ -145,11 +145,11 @@ final class CompleteMultipartUpload implements OperationHandler {
             more = page.get().truncated();
         }
         long sizeBytes = 0;
-        for (Listed claim : listed) {
-            UploadPart part = parts.get(claim.reference().number());
+        for (RequestedPart requested : requestedParts) {
+            UploadPart part = parts.get(requested.reference().number());
             if (part == null
-                    || !part.etag().equals(claim.reference().etag())
-                    || !part.checksums().entrySet().containsAll(claim.checksums().entrySet())) {
+                    || !part.etag().equals(requested.reference().etag())
+                    || !part.checksums().entrySet().containsAll(requested.checksums().entrySet())) {
                 throw S3Error.INVALID_PART.failure();
             }
             sizeBytes += part.sizeBytes();
@@ -176,7 +176,7 @@ final class CompleteMultipartUpload implements OperationHandler {
             if (expected != null
                     && !stored.equals(expected)
                     && !stored.startsWith(expected + "-")) {
-                throw Failures.of(Rejection.BAD_DIGEST, "");
+                throw S3ErrorMapper.of(Rejection.BAD_DIGEST, "");
             }
         }
     }
@@ -186,19 +186,19 @@ final class CompleteMultipartUpload implements OperationHandler {
  */
     private static ObjectReply.ObjectWritten written(
             S3Call call, BucketId bucket, UploadId upload, ObjectReply reply) {
-        boolean gone =
+        boolean uploadMissing =
                 reply instanceof ObjectReply.ObjectRejected rejected
                         && rejected.reason() == Rejection.NO_SUCH_UPLOAD;
-        if (gone) {
-            FoundVersion now = call.backend().metadata().find(bucket, call.key(), null);
-            ObjectRow row = now.row();
+        if (uploadMissing) {
+            FoundVersion current = call.backend().metadata().find(bucket, call.key(), null);
+            ObjectRow row = current.row();
             if (row == null || !upload.equals(row.fromUpload())) {
                 throw S3Error.NO_SUCH_UPLOAD.failure().with("UploadId", upload.toString());
             }
-            return ObjectReply.ObjectWritten.of(row.version(), now.versioned() ? row.name() : null)
-                    .withExpiry(now.expiry());
+            return ObjectReply.ObjectWritten.of(row.version(), current.versioned() ? row.name() : null)
+                    .withExpiry(current.expiry());
         }
-        return Failures.written(reply);
+        return S3ErrorMapper.written(reply);
     }
 
     private static String result(S3Call call, ObjectReply.ObjectWritten written) {

@@ -10,13 +10,13 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.StorageClass;
 import io.cyxcloud.s3.body.DigestingSource;
 import io.cyxcloud.s3.body.Upload;
-import io.cyxcloud.s3.core.AskedEncryption;
+import io.cyxcloud.s3.core.RequestedEncryption;
 import io.cyxcloud.s3.core.ChecksumAlgorithm;
 import io.cyxcloud.s3.core.CopySource;
 import io.cyxcloud.s3.core.ObjectHeaders;
 import io.cyxcloud.s3.core.ObjectNames;
 import io.cyxcloud.s3.core.S3Error;
-import io.cyxcloud.s3.core.lifecycle.LifecycleText;
+import io.cyxcloud.s3.core.lifecycle.LifecycleFormatter;
 import java.io.IOException;
 import java.util.Set;
 
@@ -33,15 +33,15 @@ final class CopyObject implements OperationHandler {
         StorageClass storageClass = Parameters.storageClass(call.headers());
         WriteCondition condition = Parameters.writeCondition(call.headers());
         BucketId bucket = call.bucket();
-        CopySource source = CopyReads.source(call);
-        VersionParameter.Found found = CopyReads.find(call, source);
+        CopySource source = CopySupport.source(call);
+        VersionParameter.Found found = CopySupport.find(call, source);
         ObjectVersion from = found.row().version();
-        Backend reading = BodyKey.ofSource(call, from).backend();
-        BodyKey key = BodyKey.ofNew(call);
+        Backend reading = BodyEncryption.ofSource(call, from).backend();
+        BodyEncryption key = BodyEncryption.ofNew(call);
         WriteExtras extras = WriteExtras.of(call);
         if (!isReplaced(call, "x-amz-tagging-directive")) {
             if (!from.tags().isEmpty()) {
-                call.requireTagsCopied(source, from.tags());
+                call.authorizeTagCopy(source, from.tags());
             }
             extras = extras.withTags(from.tags());
         }
@@ -52,7 +52,7 @@ final class CopyObject implements OperationHandler {
                 && source.version() == null
                 && !replace
                 && sameClass
-                && !encryptedAnew(call)
+                && !requestsEncryption(call)
                 && !call.headers().has(ObjectHeaders.REDIRECT)) {
             throw S3Error.INVALID_REQUEST.failure(
                     "This copy request is illegal because it is trying to copy an object to itself"
@@ -70,14 +70,14 @@ final class CopyObject implements OperationHandler {
                         ? ObjectHeaders.of(call.headers())
                         : new ObjectHeaders(from.headers(), from.userMetadata())
                                 .ofCopy(call.headers());
-        call.requireRoom(1, from.sizeBytes());
+        call.reserveQuota(1, from.sizeBytes());
         Stored stored =
                 store(
                         reading,
-                        key.writing(call, meta, extras.tags()),
+                        key.backendForWrite(call, meta, extras.tags()),
                         call.inRegion(storageClass),
                         from,
-                        CopyReads.algorithms(call, from.checksums().keySet()));
+                        CopySupport.algorithms(call, from.checksums().keySet()));
         ObjectVersion version =
                 version(call.backend(), storageClass, meta, from.sizeBytes(), stored);
         return commit(
@@ -101,8 +101,8 @@ final class CopyObject implements OperationHandler {
         return true;
     }
 
-    private static boolean encryptedAnew(S3Call call) {
-        return !(AskedEncryption.of(call.headers()) instanceof AskedEncryption.Unsaid);
+    private static boolean requestsEncryption(S3Call call) {
+        return !(RequestedEncryption.of(call.headers()) instanceof RequestedEncryption.Unspecified);
     }
 
     private static Stored store(
@@ -150,10 +150,10 @@ final class CopyObject implements OperationHandler {
             ObjectVersion version,
             Stored stored,
             VersionParameter.Found source,
-            BodyKey key) {
+            BodyEncryption key) {
         Backend backend = call.backend();
         ObjectReply.ObjectWritten written =
-                Failures.written(
+                S3ErrorMapper.written(
                         backend.metadata()
                                 .execute(
                                         new ObjectCommand.CommitObject(
@@ -163,7 +163,7 @@ final class CopyObject implements OperationHandler {
                                                 version,
                                                 condition,
                                                 WriteMethod.COPY)));
-        return CopyReads.result(
+        return CopySupport.result(
                         "CopyObjectResult",
                         written.etag(),
                         written.modifiedMs(),
@@ -171,6 +171,6 @@ final class CopyObject implements OperationHandler {
                         source,
                         written.name(),
                         key)
-                .with(LifecycleText.headers(written.expiry()));
+                .with(LifecycleFormatter.headers(written.expiry()));
     }
 }

@@ -2,7 +2,7 @@ package io.cyxcloud.s3.handlers;
 
 import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.bucket.BucketSetting;
-import io.cyxcloud.events.object.AccessList;
+import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.events.query.BucketReply;
 import io.cyxcloud.events.query.Rejection;
 import io.cyxcloud.events.state.BucketRow;
@@ -41,11 +41,11 @@ final class CreateBucket implements OperationHandler {
     /**
  * The settings that the request specifies for the new bucket.
  */
-    private record Asked(
+    private record RequestedSettings(
             String location,
             boolean locked,
             @Nullable String ownership,
-            AccessList list,
+            Acl acl,
             @Nullable Bytes tags) {}
 
     @Override
@@ -57,9 +57,9 @@ final class CreateBucket implements OperationHandler {
         Bytes tags = tags(call, configuration);
         Backend backend = call.backend();
         String owner = call.caller().ownerId();
-        String asked = call.headers().first(OWNERSHIP);
-        Ownership ownership = asked == null ? backend.ownership() : ownership(asked);
-        AccessList list = list(call, ownership, owner);
+        String requested = call.headers().first(OWNERSHIP);
+        Ownership ownership = requested == null ? backend.ownership() : ownership(requested);
+        Acl acl = requestedAcl(call, ownership, owner);
         boolean locked = // older SDKs write True
                 "true".equalsIgnoreCase(call.headers().first("x-amz-bucket-object-lock-enabled"));
         BucketReply reply =
@@ -76,17 +76,17 @@ final class CreateBucket implements OperationHandler {
                                         bucketLimit(call)));
         switch (reply) {
             case BucketReply.BucketRejected rejected ->
-                    answerRejected(
-                            call, name, rejected, new Asked(location, locked, asked, list, tags));
+                    handleRejection(
+                            call, name, rejected, new RequestedSettings(location, locked, requested, acl, tags));
             // if the following steps fail, the bucket stays private to its owner
             case BucketReply.BucketDone done -> {
                 BucketOwnership.set(call, done.row(), ownership);
-                Bytes document = BucketAclDocument.of(list);
+                Bytes document = BucketAclDocument.encode(acl);
                 if (document != null) {
-                    BucketDocument.set(call, done.row(), BucketSetting.ACL, document);
+                    BucketSettingHandler.set(call, done.row(), BucketSetting.ACL, document);
                 }
                 if (tags != null) {
-                    BucketDocument.set(call, done.row(), BucketSetting.TAGGING, tags);
+                    BucketSettingHandler.set(call, done.row(), BucketSetting.TAGGING, tags);
                 }
             }
         }
@@ -107,35 +107,35 @@ final class CreateBucket implements OperationHandler {
     /**
  * Throws, unless the caller already owns an equivalent bucket and re-creation is allowed.
  */
-    private static void answerRejected(
-            S3Call call, String name, BucketReply.BucketRejected rejected, Asked asked) {
+    private static void handleRejection(
+            S3Call call, String name, BucketReply.BucketRejected rejected, RequestedSettings requested) {
         if (rejected.reason() != Rejection.BUCKET_EXISTS) {
-            throw Failures.of(rejected.reason(), rejected.detail());
+            throw S3ErrorMapper.of(rejected.reason(), rejected.detail());
         }
         Metadata metadata = call.backend().metadata();
         BucketRow row = metadata.bucket(name).orElse(null);
         if (row == null
                 || !row.owner().equals(call.caller().ownerId())
                 // re-creation never changes an existing bucket's settings
-                || !isAlike(BucketPolicies.acls(metadata, row), asked)) {
+                || !aclsMatch(BucketAccessCache.acls(metadata, row), requested)) {
             throw S3Error.BUCKET_ALREADY_EXISTS.failure().with("BucketName", name);
         }
         Regions regions = call.backend().regions();
-        boolean isElsewhere = !regions.named(row.location()).equals(regions.named(asked.location));
+        boolean isElsewhere = !regions.regionOf(row.location()).equals(regions.regionOf(requested.location));
         boolean lacksTags =
-                asked.tags != null
+                requested.tags != null
                         && metadata.setting(name, BucketSetting.TAGGING)
-                                .filter(stored -> stored.document().equals(asked.tags))
+                                .filter(stored -> stored.document().equals(requested.tags))
                                 .isEmpty();
         // the existing bucket may lack object lock, which is irreversible and not enabled implicitly
-        if (asked.locked || lacksTags || isElsewhere || !regions.own().equals(LENIENT_REGION)) {
+        if (requested.locked || lacksTags || isElsewhere || !regions.own().equals(LENIENT_REGION)) {
             throw S3Error.BUCKET_ALREADY_OWNED_BY_YOU.failure().with("BucketName", name);
         }
     }
 
-    private static boolean isAlike(BucketAcls acls, Asked asked) {
-        return (asked.ownership == null || acls.ownership() == Ownership.of(asked.ownership))
-                && Set.copyOf(acls.list().grants()).equals(Set.copyOf(asked.list.grants()));
+    private static boolean aclsMatch(BucketAcls acls, RequestedSettings requested) {
+        return (requested.ownership == null || acls.ownership() == Ownership.of(requested.ownership))
+                && Set.copyOf(acls.acl().grants()).equals(Set.copyOf(requested.acl.grants()));
     }
 
     private static Ownership ownership(String name) {
@@ -149,20 +149,20 @@ final class CreateBucket implements OperationHandler {
     /**
  * Returns the ACL that the headers request, or the owner-only ACL by default.
  */
-    private static AccessList list(S3Call call, Ownership ownership, String owner) {
-        AccessList asked = AclHeaders.list(call.headers(), owner, owner);
-        AccessList owners = AccessList.ofOwner(owner);
-        if (asked != null && !asked.equals(owners) && !ownership.listsCount()) {
+    private static Acl requestedAcl(S3Call call, Ownership ownership, String owner) {
+        Acl requested = AclHeaders.acl(call.headers(), owner, owner);
+        Acl ownerOnly = Acl.ofOwner(owner);
+        if (requested != null && !requested.equals(ownerOnly) && !ownership.aclsEnabled()) {
             throw S3Error.INVALID_BUCKET_ACL_WITH_OWNERSHIP.failure();
         }
-        return asked == null ? owners : asked;
+        return requested == null ? ownerOnly : requested;
     }
 
     /**
  * Parses the request body. Returns an empty element if there is no body.
  */
     private static XmlElement configuration(S3Call call) throws IOException {
-        boolean hasBody = call.body().lengthBytes() > 0 || call.body().showsItsEnd();
+        boolean hasBody = call.body().lengthBytes() > 0 || call.body().isSelfDelimiting();
         byte[] document = hasBody ? call.document(DOCUMENT_BYTES_MAX) : new byte[0];
         return document.length == 0
                 ? new XmlElement(ROOT, "", List.of())
@@ -179,8 +179,8 @@ final class CreateBucket implements OperationHandler {
         if (tags.isEmpty()) {
             return null;
         }
-        Need tagging = new Need(Action.PUT_BUCKET_TAGGING, null, null, false);
-        if (call.access().denies(call.bucketName(), List.of(tagging))) {
+        RequiredPermission tagging = new RequiredPermission(Action.PUT_BUCKET_TAGGING, null, null, false);
+        if (call.authorizer().denies(call.bucketName(), List.of(tagging))) {
             throw S3Error.ACCESS_DENIED.failure();
         }
         return Bytes.copyOf(Tagging.document(tags).getBytes(StandardCharsets.UTF_8));

@@ -10,7 +10,7 @@ import io.cyxcloud.s3.core.ObjectHeaders;
 import io.cyxcloud.s3.core.ObjectNames;
 import io.cyxcloud.s3.core.UploadChecksums;
 import io.cyxcloud.s3.core.XmlWriter;
-import io.cyxcloud.s3.core.lifecycle.LifecycleText;
+import io.cyxcloud.s3.core.lifecycle.LifecycleFormatter;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -24,18 +24,18 @@ final class CreateMultipartUpload implements OperationHandler {
         StorageClass storageClass = Parameters.storageClass(call.headers());
         ObjectHeaders meta = ObjectHeaders.of(call.headers());
         WriteExtras extras = WriteExtras.of(call);
-        BodyKey key = BodyKey.ofNew(call);
-        Map<String, String> answer = new TreeMap<>(key.answer());
-        UploadChecksum checksum = UploadChecksums.asked(call.headers());
+        BodyEncryption key = BodyEncryption.ofNew(call);
+        Map<String, String> responseHeaders = new TreeMap<>(key.responseHeaders());
+        UploadChecksum checksum = UploadChecksums.requested(call.headers());
         if (checksum != null) {
-            answer.put("x-amz-checksum-algorithm", checksum.algorithm());
-            answer.put("x-amz-checksum-type", checksum.type().name());
+            responseHeaders.put("x-amz-checksum-algorithm", checksum.algorithm());
+            responseHeaders.put("x-amz-checksum-type", checksum.type().name());
         }
         Backend backend = key.backend(); // fails if the key does not exist
         backend.writer().requireWritable(call.inRegion(storageClass)); // fail early if no part could be stored
         UploadId upload = backend.uploadId();
         ObjectReply.ObjectAccepted started =
-                Failures.accepted(
+                S3ErrorMapper.accepted(
                         backend.metadata()
                                 .execute(
                                         new ObjectCommand.StartUpload(
@@ -54,10 +54,10 @@ final class CreateMultipartUpload implements OperationHandler {
                                                         extras.acl(),
                                                         key.encryption()),
                                                 backend.nowMs().getAsLong())));
-        answer.putAll(LifecycleText.abortHeaders(started.expiry()));
+        responseHeaders.putAll(LifecycleFormatter.abortHeaders(started.expiry()));
         return new Reply.Document(
                 200,
-                answer,
+                responseHeaders,
                 XmlWriter.document("InitiateMultipartUploadResult")
                         .text("Bucket", call.bucketName())
                         .text("Key", call.key())

@@ -27,7 +27,7 @@ final class DeleteBucket implements OperationHandler {
             reply = backend.metadata().deleteBucket(row.name());
         }
         if (reply instanceof BucketReply.BucketRejected rejected) {
-            throw Failures.of(rejected.reason(), rejected.detail()).with("BucketName", row.name());
+            throw S3ErrorMapper.of(rejected.reason(), rejected.detail()).with("BucketName", row.name());
         }
         return Reply.empty(204);
     }
@@ -64,7 +64,7 @@ final class DeleteBucket implements OperationHandler {
 
     private static void abort(Backend backend, BucketId bucket, ListedUpload upload) {
         try {
-            Failures.accepted(
+            S3ErrorMapper.accepted(
                     backend.metadata()
                             .execute(
                                     new ObjectCommand.AbortUpload(

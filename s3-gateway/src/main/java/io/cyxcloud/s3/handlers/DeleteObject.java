@@ -2,7 +2,7 @@ package io.cyxcloud.s3.handlers;
 
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
-import io.cyxcloud.s3.core.LockGrammar;
+import io.cyxcloud.s3.core.LockParser;
 import io.cyxcloud.s3.core.ObjectNames;
 import java.util.Map;
 import java.util.TreeMap;
@@ -16,7 +16,7 @@ final class DeleteObject implements OperationHandler {
         ObjectNames.checkKey(call.key());
         Backend backend = call.backend();
         ObjectAccepted accepted =
-                Failures.accepted(
+                S3ErrorMapper.accepted(
                         backend.metadata()
                                 .execute(
                                         new ObjectCommand.DeleteObject(
@@ -27,7 +27,7 @@ final class DeleteObject implements OperationHandler {
                                                         call.headers().first("if-match")),
                                                 backend.nowMs().getAsLong(),
                                                 VersionParameter.of(call.query()),
-                                                LockGrammar.bypassesGovernance(call.headers()))));
+                                                LockParser.bypassesGovernance(call.headers()))));
         Map<String, String> headers = new TreeMap<>(VersionParameter.header(accepted.name()));
         if (accepted.deleteMarker()) {
             headers.put(VersionParameter.MARKER_HEADER, "true");

@@ -5,7 +5,7 @@ import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.s3.body.Upload;
-import io.cyxcloud.s3.core.LockGrammar;
+import io.cyxcloud.s3.core.LockParser;
 import io.cyxcloud.s3.core.ObjectNames;
 import io.cyxcloud.s3.core.S3Error;
 import io.cyxcloud.s3.core.S3Exception;
@@ -71,17 +71,17 @@ final class DeleteObjects implements OperationHandler {
     }
 
     private static List<Outcome> deleteAll(S3Call call, BucketId bucket, List<XmlElement> objects) {
-        Semaphore room = new Semaphore(COMMANDS_IN_FLIGHT_MAX);
+        Semaphore permits = new Semaphore(COMMANDS_IN_FLIGHT_MAX);
         List<Future<Outcome>> running = new ArrayList<>(objects.size());
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (XmlElement object : objects) {
-                room.acquireUninterruptibly();
+                permits.acquireUninterruptibly();
                 running.add(
                         threads.submit(() -> {
                             try {
                                 return delete(call, bucket, object);
                             } finally {
-                                room.release();
+                                permits.release();
                             }
                         }));
             }
@@ -109,9 +109,9 @@ final class DeleteObjects implements OperationHandler {
             ObjectNames.checkKey(key);
             VersionName named = version == null ? null : ObjectNames.version(version);
             call.require(
-                    Needs.ofDelete(call.headers(), key, version, object.childText("ETag") != null));
+                    RequiredPermissions.ofDelete(call.headers(), key, version, object.childText("ETag") != null));
             ObjectAccepted accepted =
-                    Failures.accepted(
+                    S3ErrorMapper.accepted(
                             backend.metadata()
                                     .execute(
                                             new ObjectCommand.DeleteObject(
@@ -122,16 +122,16 @@ final class DeleteObjects implements OperationHandler {
                                                             object.childText("ETag")),
                                                     backend.nowMs().getAsLong(),
                                                     named,
-                                                    LockGrammar.bypassesGovernance(
+                                                    LockParser.bypassesGovernance(
                                                             call.headers()))));
             return new Outcome(key, version, null, accepted);
         } catch (RuntimeException e) {
-            S3Exception answer = Failures.answer(e);
-            if (answer == null) {
+            S3Exception error = S3ErrorMapper.toS3Exception(e);
+            if (error == null) {
                 LOG.error("failed to delete {}", key, e);
-                answer = S3Error.INTERNAL_ERROR.failure();
+                error = S3Error.INTERNAL_ERROR.failure();
             }
-            return new Outcome(key, version, answer, null);
+            return new Outcome(key, version, error, null);
         }
     }
 

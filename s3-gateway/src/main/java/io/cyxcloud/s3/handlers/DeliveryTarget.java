@@ -29,8 +29,8 @@ final class DeliveryTarget {
                             "The owner of the bucket and of the target bucket must be the same.")
                     .with("TargetBucket", bucket);
         }
-        Need write = Need.onObject(Action.PUT_OBJECT, prefix, null);
-        if (!call.access().allows(target, List.of(write))) {
+        RequiredPermission write = RequiredPermission.onObject(Action.PUT_OBJECT, prefix, null);
+        if (!call.authorizer().allows(target, List.of(write))) {
             throw S3Error.ACCESS_DENIED.failure();
         }
         return target;

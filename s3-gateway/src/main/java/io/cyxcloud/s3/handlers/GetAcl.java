@@ -1,7 +1,7 @@
 package io.cyxcloud.s3.handlers;
 
-import io.cyxcloud.events.object.AccessList;
-import io.cyxcloud.s3.core.acl.AclGrammar;
+import io.cyxcloud.events.object.Acl;
+import io.cyxcloud.s3.core.acl.AclParser;
 import io.cyxcloud.s3.core.policy.BucketAcls;
 import java.util.Map;
 
@@ -14,18 +14,18 @@ final class GetAcl implements OperationHandler {
         if (call.resource().key() == null) {
             return document(call, ofBucket(call), Map.of());
         }
-        VersionParameter.Found found = ObjectReads.found(call);
-        AccessList list = ObjectAcls.ofFound(found.row().version(), call.acls());
-        return document(call, list, found.header());
+        VersionParameter.Found found = ObjectReads.lookUp(call);
+        Acl acl = ObjectAcls.effectiveAcl(found.row().version(), call.acls());
+        return document(call, acl, found.header());
     }
 
-    private static AccessList ofBucket(S3Call call) {
-        BucketAcls acls = BucketPolicies.acls(call.backend().metadata(), call.bucketRow());
-        return acls.ownership().listsCount() ? acls.list() : AccessList.ofOwner(acls.owner());
+    private static Acl ofBucket(S3Call call) {
+        BucketAcls acls = BucketAccessCache.acls(call.backend().metadata(), call.bucketRow());
+        return acls.ownership().aclsEnabled() ? acls.acl() : Acl.ofOwner(acls.owner());
     }
 
-    private static Reply document(S3Call call, AccessList list, Map<String, String> headers) {
-        String document = AclGrammar.document(list, call.backend().credentials()::owner);
+    private static Reply document(S3Call call, Acl acl, Map<String, String> headers) {
+        String document = AclParser.document(acl, call.backend().credentials()::owner);
         return new Reply.Document(200, headers, document);
     }
 }

@@ -6,13 +6,13 @@ import io.cyxcloud.s3.core.XmlWriter;
  * Handles GetBucketLocation. An empty constraint means us-east-1.
  */
 final class GetBucketLocation implements OperationHandler {
-    private static final String NAMELESS_REGION = "us-east-1";
+    private static final String DEFAULT_REGION = "us-east-1";
 
     @Override
     public Reply handle(S3Call call) {
-        String region = call.backend().regions().named(call.bucketRow().location());
+        String region = call.backend().regions().regionOf(call.bucketRow().location());
         return Reply.xml(
                 XmlWriter.textDocument(
-                        "LocationConstraint", region.equals(NAMELESS_REGION) ? "" : region));
+                        "LocationConstraint", region.equals(DEFAULT_REGION) ? "" : region));
     }
 }

@@ -6,17 +6,17 @@ package io.cyxcloud.s3.handlers;
 final class GetObject implements OperationHandler {
     @Override
     public Reply handle(S3Call call) {
-        ObjectReads.Answer answer = ObjectReads.answer(call);
-        if (answer.status() == 304) {
-            return new Reply.Empty(304, answer.headers());
+        ObjectReads.ReadPlan response = ObjectReads.plan(call);
+        if (response.status() == 304) {
+            return new Reply.Empty(304, response.headers());
         }
-        Backend backend = answer.key().backend(); // report key errors before the response headers are sent
+        Backend backend = response.key().backend(); // report key errors before the response headers are sent
         return new Reply.Content(
-                answer.status(),
-                answer.headers(),
-                answer.length(),
+                response.status(),
+                response.headers(),
+                response.length(),
                 sink ->
                         ObjectBodies.read(
-                                backend, answer.body(), answer.offset(), answer.length(), sink));
+                                backend, response.body(), response.offset(), response.length(), sink));
     }
 }

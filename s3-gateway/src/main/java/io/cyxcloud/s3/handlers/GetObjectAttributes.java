@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * Handles GetObjectAttributes, which returns selected metadata without the object's data.
  */
 final class GetObjectAttributes implements OperationHandler {
-    private static final String ASKED = "x-amz-object-attributes";
+    private static final String ATTRIBUTES_HEADER = "x-amz-object-attributes";
     private static final int PARTS_MAX = 1_000;
 
     /**
@@ -45,21 +45,21 @@ final class GetObjectAttributes implements OperationHandler {
             }
             throw S3Error.INVALID_ARGUMENT
                     .failure("Invalid attribute name specified.")
-                    .with("ArgumentName", ASKED)
+                    .with("ArgumentName", ATTRIBUTES_HEADER)
                     .with("ArgumentValue", element);
         }
     }
 
     @Override
     public Reply handle(S3Call call) {
-        Set<Attribute> asked = asked(call);
-        VersionParameter.Found found = ObjectReads.found(call);
+        Set<Attribute> requested = requestedAttributes(call);
+        VersionParameter.Found found = ObjectReads.lookUp(call);
         ObjectVersion version = found.row().version();
-        var _ = BodyKey.ofFound(call, version); // reading the attributes also requires the SSE-C key
+        var _ = BodyEncryption.ofStored(call, version); // reading the attributes also requires the SSE-C key
         Map<String, String> headers = new TreeMap<>(found.header());
         headers.put("Last-Modified", HttpDate.format(version.modifiedMs()));
         XmlWriter xml = XmlWriter.document("GetObjectAttributesResponse");
-        for (Attribute attribute : asked) {
+        for (Attribute attribute : requested) {
             switch (attribute) {
                 case ETAG -> xml.text("ETag", version.etag());
                 case CHECKSUM -> checksum(version, xml);
@@ -71,23 +71,23 @@ final class GetObjectAttributes implements OperationHandler {
         return new Reply.Document(200, headers, xml.finish());
     }
 
-    private static Set<Attribute> asked(S3Call call) {
-        Set<Attribute> asked = EnumSet.noneOf(Attribute.class);
-        for (String line : call.headers().all(ASKED)) {
+    private static Set<Attribute> requestedAttributes(S3Call call) {
+        Set<Attribute> requested = EnumSet.noneOf(Attribute.class);
+        for (String line : call.headers().all(ATTRIBUTES_HEADER)) {
             for (String name : line.split(",", -1)) {
                 if (!name.isBlank()) {
-                    asked.add(Attribute.of(name.strip()));
+                    requested.add(Attribute.of(name.strip()));
                 }
             }
         }
-        if (asked.isEmpty()) {
+        if (requested.isEmpty()) {
             throw S3Error.INVALID_REQUEST.failure(
                     "The "
-                            + ASKED
+                            + ATTRIBUTES_HEADER
                             + " header specifying the attributes to be retrieved is either"
                             + " missing or empty");
         }
-        return asked;
+        return requested;
     }
 
     private static void checksum(ObjectVersion version, XmlWriter xml) {
@@ -148,10 +148,10 @@ final class GetObjectAttributes implements OperationHandler {
         }
     }
 
-    private static int number(S3Call call, String header, int byDefault) {
+    private static int number(S3Call call, String header, int defaultValue) {
         String text = call.headers().first(header);
         try {
-            int number = text == null ? byDefault : Integer.parseInt(text);
+            int number = text == null ? defaultValue : Integer.parseInt(text);
             if (number >= 0) {
                 return number;
             }

@@ -10,34 +10,34 @@ import java.util.zip.GZIPOutputStream;
 /**
  * Streams a gzip file with one line per item.
  */
-final class GzipLines<T> extends MadeFile {
-    private final Iterator<T> things;
+final class GzipLines<T> extends GeneratedFile {
+    private final Iterator<T> items;
     private final Function<T, String> line;
     private final GZIPOutputStream gzip;
 
-    private GzipLines(Iterator<T> things, Function<T, String> line, ByteArrayOutputStream made)
+    private GzipLines(Iterator<T> items, Function<T, String> line, ByteArrayOutputStream output)
             throws IOException {
-        super(made);
-        this.things = things;
+        super(output);
+        this.items = items;
         this.line = line;
-        this.gzip = new GZIPOutputStream(made);
+        this.gzip = new GZIPOutputStream(output);
     }
 
     /**
  * Creates the file.
  * @param line formats an item, including the line terminator
  */
-    static <T> GzipLines<T> of(Iterator<T> things, Function<T, String> line) throws IOException {
-        return new GzipLines<>(things, line, new ByteArrayOutputStream());
+    static <T> GzipLines<T> of(Iterator<T> items, Function<T, String> line) throws IOException {
+        return new GzipLines<>(items, line, new ByteArrayOutputStream());
     }
 
     @Override
-    boolean makeMore() throws IOException {
-        if (!things.hasNext()) {
+    boolean generateMore() throws IOException {
+        if (!items.hasNext()) {
             gzip.close();
             return false;
         }
-        gzip.write(line.apply(things.next()).getBytes(StandardCharsets.UTF_8));
+        gzip.write(line.apply(items.next()).getBytes(StandardCharsets.UTF_8));
         return true;
     }
 }

@@ -8,7 +8,7 @@ import java.util.Map;
 final class HeadBucket implements OperationHandler {
     @Override
     public Reply handle(S3Call call) {
-        String region = call.backend().regions().named(call.bucketRow().location());
+        String region = call.backend().regions().regionOf(call.bucketRow().location());
         return new Reply.Empty(
                 200,
                 Map.of(

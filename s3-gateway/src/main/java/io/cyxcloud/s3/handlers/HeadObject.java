@@ -9,11 +9,11 @@ import java.util.TreeMap;
 final class HeadObject implements OperationHandler {
     @Override
     public Reply handle(S3Call call) {
-        ObjectReads.Answer answer = ObjectReads.answer(call);
-        Map<String, String> headers = new TreeMap<>(answer.headers());
-        if (answer.status() != 304) {
-            headers.put("Content-Length", Long.toString(answer.length()));
+        ObjectReads.ReadPlan response = ObjectReads.plan(call);
+        Map<String, String> headers = new TreeMap<>(response.headers());
+        if (response.status() != 304) {
+            headers.put("Content-Length", Long.toString(response.length()));
         }
-        return new Reply.Empty(answer.status(), headers);
+        return new Reply.Empty(response.status(), headers);
     }
 }

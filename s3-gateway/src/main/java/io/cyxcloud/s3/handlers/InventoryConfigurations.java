@@ -8,7 +8,7 @@ import io.cyxcloud.events.query.Rejection;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.s3.core.S3Error;
 import io.cyxcloud.s3.core.inventory.BucketInventories;
-import io.cyxcloud.s3.core.inventory.BucketInventories.Kept;
+import io.cyxcloud.s3.core.inventory.BucketInventories.StoredConfiguration;
 import io.cyxcloud.s3.core.inventory.InventoryConfiguration;
 import java.io.IOException;
 import java.util.function.UnaryOperator;
@@ -29,7 +29,7 @@ final class InventoryConfigurations implements OperationHandler {
         String id = call.query().first("id");
         BucketRow bucket = call.bucketRow();
         if (id == null) {
-            return Reply.xml(of(call, bucket).list());
+            return Reply.xml(of(call, bucket).toListXml());
         }
         return switch (call.head().method()) {
             case "PUT" -> put(call, bucket, id);
@@ -48,9 +48,9 @@ final class InventoryConfigurations implements OperationHandler {
     }
 
     private static Reply put(S3Call call, BucketRow bucket, String id) throws IOException {
-        InventoryConfiguration wanted =
+        InventoryConfiguration configuration =
                 InventoryConfiguration.parse(call.document(DOCUMENT_BYTES_MAX));
-        if (!wanted.id().equals(id)) {
+        if (!configuration.id().equals(id)) {
             throw S3Error.INVALID_ARGUMENT.failure(
                     "The id in the request does not match the id in the configuration");
         }
@@ -58,15 +58,15 @@ final class InventoryConfigurations implements OperationHandler {
                 DeliveryTarget.require(
                         call,
                         bucket,
-                        wanted.targetBucket(),
-                        wanted.targetPrefix() == null ? "" : wanted.targetPrefix(),
+                        configuration.targetBucket(),
+                        configuration.targetPrefix() == null ? "" : configuration.targetPrefix(),
                         S3Error.INVALID_S3_DESTINATION_BUCKET);
         change(
                 call,
                 bucket,
                 before -> {
                     BucketInventories after =
-                            before.with(wanted, call.backend().nowMs().getAsLong());
+                            before.with(configuration, call.backend().nowMs().getAsLong());
                     if (after.byId().size() > BucketInventories.COUNT_MAX) {
                         throw S3Error.TOO_MANY_CONFIGURATIONS.failure();
                     }
@@ -75,19 +75,19 @@ final class InventoryConfigurations implements OperationHandler {
         return Reply.empty(200);
     }
 
-    private static Kept required(BucketInventories inventories, String id) {
-        Kept kept = inventories.byId().get(id);
-        if (kept == null) {
+    private static StoredConfiguration required(BucketInventories inventories, String id) {
+        StoredConfiguration stored = inventories.byId().get(id);
+        if (stored == null) {
             throw S3Error.NO_SUCH_CONFIGURATION.failure();
         }
-        return kept;
+        return stored;
     }
 
     private static BucketInventories of(S3Call call, BucketRow bucket) {
         return call.backend()
                 .metadata()
                 .setting(bucket.name(), BucketSetting.INVENTORY)
-                .map(row -> BucketInventories.read(row.document()))
+                .map(row -> BucketInventories.decode(row.document()))
                 .orElse(BucketInventories.NONE);
     }
 
@@ -106,13 +106,13 @@ final class InventoryConfigurations implements OperationHandler {
                                             backend.commandId(),
                                             bucket.name(),
                                             BucketSetting.INVENTORY,
-                                            change.apply(of(call, bucket)).kept(),
+                                            change.apply(of(call, bucket)).encode(),
                                             backend.nowMs().getAsLong(),
                                             bucket.bucket(),
                                             bucket.lastCommand()));
             if (!(reply instanceof BucketRejected rejected)
                     || rejected.reason() != Rejection.PRECONDITION_FAILED) {
-                var _ = Failures.done(reply);
+                var _ = S3ErrorMapper.done(reply);
                 return;
             }
             bucket =

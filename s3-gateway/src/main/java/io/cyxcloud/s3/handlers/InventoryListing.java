@@ -26,7 +26,7 @@ final class InventoryListing implements Iterator<InventoryEntry> {
 
     private final Metadata metadata;
     private final BucketRow bucket;
-    private final InventoryConfiguration wanted;
+    private final InventoryConfiguration configuration;
     private final long atMs;
     private Iterator<InventoryEntry> page = Collections.emptyIterator();
     private @Nullable String next = ""; // the key to resume after; null at the end
@@ -37,22 +37,22 @@ final class InventoryListing implements Iterator<InventoryEntry> {
  * @param atMs the snapshot time in Unix ms
  */
     InventoryListing(
-            Metadata metadata, BucketRow bucket, InventoryConfiguration wanted, long atMs) {
+            Metadata metadata, BucketRow bucket, InventoryConfiguration configuration, long atMs) {
         this.metadata = metadata;
         this.bucket = bucket;
-        this.wanted = wanted;
+        this.configuration = configuration;
         this.atMs = atMs;
     }
 
     @Override
     public boolean hasNext() {
         while (!page.hasNext() && next != null) {
-            Stream<InventoryEntry> read = wanted.allVersions() ? versions(next) : objects(next);
+            Stream<InventoryEntry> read = configuration.allVersions() ? versions(next) : objects(next);
             page =
-                    (wanted.wantsVersions()
+                    (configuration.needsVersionLookup()
                                     ? read.gather(
                                                     Gatherers.mapConcurrent(
-                                                            LOOKUPS_MAX, this::lookedUp))
+                                                            LOOKUPS_MAX, this::lookUpVersion))
                                             .flatMap(Optional::stream)
                                     : read)
                             .toList()
@@ -70,7 +70,7 @@ final class InventoryListing implements Iterator<InventoryEntry> {
     }
 
     private String prefix() {
-        return wanted.prefix() == null ? "" : wanted.prefix();
+        return configuration.prefix() == null ? "" : configuration.prefix();
     }
 
     private Stream<InventoryEntry> objects(String after) {
@@ -100,12 +100,12 @@ final class InventoryListing implements Iterator<InventoryEntry> {
     /**
  * Adds the metadata that listings omit. Returns empty if the object was deleted after it was listed.
  */
-    private Optional<InventoryEntry> lookedUp(InventoryEntry entry) {
+    private Optional<InventoryEntry> lookUpVersion(InventoryEntry entry) {
         if (entry.deleteMarker()) {
             return Optional.of(entry);
         }
         FoundVersion found =
-                wanted.allVersions()
+                configuration.allVersions()
                         ? metadata.find(bucket.bucket(), entry.key(), entry.name())
                         : metadata.findAsOf(bucket.bucket(), entry.key(), atMs);
         return Optional.ofNullable(found.row()).map(row -> entry.with(row.version()));

@@ -5,8 +5,8 @@ import io.cyxcloud.events.bucket.Lifecycle;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.placement.client.LifecycleDocument;
 import io.cyxcloud.s3.core.S3Error;
-import io.cyxcloud.s3.core.lifecycle.LifecycleGrammar;
-import io.cyxcloud.s3.core.lifecycle.LifecycleText;
+import io.cyxcloud.s3.core.lifecycle.LifecycleParser;
+import io.cyxcloud.s3.core.lifecycle.LifecycleFormatter;
 import java.io.IOException;
 import java.util.Map;
 
@@ -24,7 +24,7 @@ final class LifecycleConfiguration implements OperationHandler {
         return switch (call.head().method()) {
             case "PUT" -> put(call, call.bucketRow());
             case "DELETE" -> {
-                BucketDocument.set(call, call.bucketRow(), BucketSetting.LIFECYCLE, null);
+                BucketSettingHandler.set(call, call.bucketRow(), BucketSetting.LIFECYCLE, null);
                 yield Reply.empty(204);
             }
             default -> get(call);
@@ -34,17 +34,17 @@ final class LifecycleConfiguration implements OperationHandler {
     private static Reply put(S3Call call, BucketRow bucket) throws IOException {
         Backend backend = call.backend();
         Lifecycle lifecycle =
-                new LifecycleGrammar(backend.ids())
+                new LifecycleParser(backend.ids())
                         .parse(
                                 call.document(DOCUMENT_BYTES_MAX),
-                                call.headers().first(LifecycleGrammar.MINIMUM_HEADER),
+                                call.headers().first(LifecycleParser.MINIMUM_HEADER),
                                 backend.lifecycleDayMs());
-        BucketDocument.set(call, bucket, BucketSetting.LIFECYCLE, LifecycleDocument.of(lifecycle));
+        BucketSettingHandler.set(call, bucket, BucketSetting.LIFECYCLE, LifecycleDocument.of(lifecycle));
         return Reply.empty(200).with(minimum(lifecycle));
     }
 
     private static Reply get(S3Call call) {
-        var _ = BucketVersions.rules(call); // ensures that the returned rules are in effect on all partitions
+        var _ = BucketVersioningHandler.rules(call); // ensures that the returned rules are in effect on all partitions
         Lifecycle lifecycle =
                 call.backend()
                         .metadata()
@@ -54,12 +54,12 @@ final class LifecycleConfiguration implements OperationHandler {
                                 S3Error.NO_SUCH_LIFECYCLE_CONFIGURATION
                                         .failure()
                                         .with("BucketName", call.bucketName()));
-        return Reply.xml(LifecycleText.document(lifecycle)).with(minimum(lifecycle));
+        return Reply.xml(LifecycleFormatter.document(lifecycle)).with(minimum(lifecycle));
     }
 
     private static Map<String, String> minimum(Lifecycle lifecycle) {
         return Map.of(
-                LifecycleGrammar.MINIMUM_HEADER,
-                LifecycleGrammar.name(lifecycle.transitionMinimum()));
+                LifecycleParser.MINIMUM_HEADER,
+                LifecycleParser.name(lifecycle.transitionMinimum()));
     }
 }

@@ -58,7 +58,7 @@ final class ListBuckets implements OperationHandler {
                     .text("Name", row.name())
                     .text("CreationDate", IsoTime.format(row.createdMs()));
             if (paged) {
-                xml.text("BucketRegion", call.backend().regions().named(row.location()));
+                xml.text("BucketRegion", call.backend().regions().regionOf(row.location()));
             }
             xml.close();
         }
@@ -90,7 +90,7 @@ final class ListBuckets implements OperationHandler {
                 .metadata()
                 .bucketPages(query)
                 .flatMap(List::stream)
-                .filter(row -> region.isEmpty() || region.equals(regions.named(row.location())))
+                .filter(row -> region.isEmpty() || region.equals(regions.regionOf(row.location())))
                 .limit(countMax)
                 .toList();
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class ListObjectVersions implements OperationHandler {
     @Override
     public Reply handle(S3Call call) {
-        ListedPage listing = ListedPage.of(call.query());
+        ListingParameters listing = ListingParameters.of(call.query());
         String keyMarker = Parameters.text(call.query(), "key-marker");
         String versionMarker = Parameters.text(call.query(), "version-id-marker");
         VersionPage page = fetch(call, listing, keyMarker, marker(keyMarker, versionMarker));
@@ -57,7 +57,7 @@ final class ListObjectVersions implements OperationHandler {
     }
 
     private static VersionPage fetch(
-            S3Call call, ListedPage listing, String keyMarker, @Nullable VersionName marker) {
+            S3Call call, ListingParameters listing, String keyMarker, @Nullable VersionName marker) {
         BucketId bucket = call.bucket();
         return listing.keysMax() == 0
                 ? VersionPage.EMPTY
@@ -73,7 +73,7 @@ final class ListObjectVersions implements OperationHandler {
                                         listing.keysMax()));
     }
 
-    private static void write(ListedPage listing, XmlWriter xml, ListedVersion entry, Owner owner) {
+    private static void write(ListingParameters listing, XmlWriter xml, ListedVersion entry, Owner owner) {
         xml.open(entry.deleteMarker() ? "DeleteMarker" : "Version")
                 .text("Key", listing.encoded(entry.key()))
                 .text("VersionId", entry.name().text())

@@ -9,7 +9,7 @@ import io.cyxcloud.s3.core.XmlWriter;
 final class ListObjects implements OperationHandler {
     @Override
     public Reply handle(S3Call call) {
-        ListedPage listing = ListedPage.of(call.query());
+        ListingParameters listing = ListingParameters.of(call.query());
         String marker = Parameters.text(call.query(), "marker");
         ObjectPage page = listing.fetch(call, marker);
         XmlWriter xml = XmlWriter.document("ListBucketResult").text("Name", call.bucketName());

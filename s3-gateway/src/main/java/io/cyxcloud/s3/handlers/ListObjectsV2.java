@@ -10,7 +10,7 @@ import io.cyxcloud.s3.core.XmlWriter;
 final class ListObjectsV2 implements OperationHandler {
     @Override
     public Reply handle(S3Call call) {
-        ListedPage listing = ListedPage.of(call.query());
+        ListingParameters listing = ListingParameters.of(call.query());
         String startAfter = Parameters.text(call.query(), "start-after");
         String token = call.query().first("continuation-token");
         String from =

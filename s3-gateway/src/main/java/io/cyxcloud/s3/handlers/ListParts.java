@@ -1,6 +1,6 @@
 package io.cyxcloud.s3.handlers;
 
-import io.cyxcloud.events.object.AccessList;
+import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.events.object.UploadChecksum;
 import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.query.PartPage;
@@ -9,7 +9,7 @@ import io.cyxcloud.s3.core.IsoTime;
 import io.cyxcloud.s3.core.Owner;
 import io.cyxcloud.s3.core.UriCodec;
 import io.cyxcloud.s3.core.XmlWriter;
-import io.cyxcloud.s3.core.lifecycle.LifecycleText;
+import io.cyxcloud.s3.core.lifecycle.LifecycleFormatter;
 
 /**
  * Handles ListParts.
@@ -29,8 +29,8 @@ final class ListParts implements OperationHandler {
                                 call.query(), "part-number-marker", UploadPart.NUMBER_MAX);
         boolean urlEncoded = Parameters.urlEncoded(call.query());
         PartPage page = Parts.page(call, call.bucket(), upload, after, max);
-        AccessList acl = page.upload().template().acl();
-        call.requireFound(page.upload().template());
+        Acl acl = page.upload().template().acl();
+        call.authorizeFound(page.upload().template());
         Owner owner = call.owners().apply(acl == null ? null : acl.owner());
         int last = page.parts().isEmpty() ? after : page.parts().getLast().number();
         XmlWriter xml =
@@ -59,6 +59,6 @@ final class ListParts implements OperationHandler {
             part.checksums().forEach((name, value) -> xml.text("Checksum" + name, value));
             xml.close();
         }
-        return Reply.xml(xml.finish()).with(LifecycleText.abortHeaders(page.expiry()));
+        return Reply.xml(xml.finish()).with(LifecycleFormatter.abortHeaders(page.expiry()));
     }
 }

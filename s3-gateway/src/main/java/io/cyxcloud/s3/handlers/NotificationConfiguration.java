@@ -5,8 +5,8 @@ import io.cyxcloud.events.notification.BucketNotifications;
 import io.cyxcloud.events.notification.NotificationRule;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.placement.client.NotificationDocument;
-import io.cyxcloud.s3.core.notification.NotificationGrammar;
-import io.cyxcloud.s3.core.notification.NotificationText;
+import io.cyxcloud.s3.core.notification.NotificationParser;
+import io.cyxcloud.s3.core.notification.NotificationFormatter;
 import java.io.IOException;
 import java.util.List;
 
@@ -24,9 +24,9 @@ final class NotificationConfiguration implements OperationHandler {
     private static Reply put(S3Call call, BucketRow bucket) throws IOException {
         Backend backend = call.backend();
         List<NotificationRule> rules =
-                new NotificationGrammar(backend.notificationTargets(), backend.ids())
+                new NotificationParser(backend.notificationTargets(), backend.ids())
                         .parse(call.document(DOCUMENT_BYTES_MAX));
-        BucketDocument.set(
+        BucketSettingHandler.set(
                 call,
                 bucket,
                 BucketSetting.NOTIFICATION,
@@ -38,13 +38,13 @@ final class NotificationConfiguration implements OperationHandler {
     }
 
     private static Reply get(S3Call call) {
-        var _ = BucketVersions.rules(call); // ensures that the returned rules are in effect on all partitions
+        var _ = BucketVersioningHandler.rules(call); // ensures that the returned rules are in effect on all partitions
         List<NotificationRule> rules =
                 call.backend()
                         .metadata()
                         .setting(call.bucketName(), BucketSetting.NOTIFICATION)
                         .map(row -> NotificationDocument.read(row.document()).rules())
                         .orElse(List.of());
-        return Reply.xml(NotificationText.document(rules));
+        return Reply.xml(NotificationFormatter.document(rules));
     }
 }

@@ -1,6 +1,6 @@
 package io.cyxcloud.s3.handlers;
 
-import io.cyxcloud.events.object.AccessList;
+import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.events.object.Grant;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.s3.core.S3Error;
@@ -18,46 +18,46 @@ final class ObjectAcls {
 
     /**
  * Returns the ACL for a new object from the request headers, or null if it is private to the bucket owner. An anonymous write belongs to the bucket owner and keeps its requested grants.
- * @throws io.cyxcloud.s3.core.S3Exception AccessControlListNotSupported, AccessDenied for a blocked public ACL, or any error from {@link AclHeaders#list}
+ * @throws io.cyxcloud.s3.core.S3Exception AccessControlListNotSupported, AccessDenied for a blocked public ACL, or any error from {@link AclHeaders#acl}
  */
-    static @Nullable AccessList ofNew(S3Call call) {
+    static @Nullable Acl ofNew(S3Call call) {
         BucketAcls acls = call.acls();
         String owner = owner(call, acls);
-        if (!acls.ownership().listsCount()) {
+        if (!acls.ownership().aclsEnabled()) {
             AclHeaders.requireNone(call.headers(), owner.equals(acls.owner()));
             return null;
         }
-        AccessList asked = AclHeaders.list(call.headers(), owner, acls.owner());
-        if (asked == null) {
-            return written(AccessList.ofOwner(owner), acls);
+        Acl requested = AclHeaders.acl(call.headers(), owner, acls.owner());
+        if (requested == null) {
+            return toStored(Acl.ofOwner(owner), acls);
         }
-        requireAllowed(call, call.bucketName(), asked.grants());
-        return written(asked, acls);
+        requireAllowed(call, call.bucketName(), requested.grants());
+        return toStored(requested, acls);
     }
 
     private static String owner(S3Call call, BucketAcls acls) {
-        boolean given =
+        boolean ownedByBucketOwner =
                 call.isAnonymous()
                         || (acls.ownership() == Ownership.BUCKET_OWNER_PREFERRED
-                                && AclHeaders.giveToBucketOwner(call.headers()));
-        return given ? acls.owner() : call.caller().ownerId();
+                                && AclHeaders.grantBucketOwnerFullControl(call.headers()));
+        return ownedByBucketOwner ? acls.owner() : call.caller().ownerId();
     }
 
     /**
  * Returns the stored form of an ACL, which is null if it is private to the bucket owner.
  */
-    static @Nullable AccessList written(AccessList list, BucketAcls acls) {
-        return list.equals(AccessList.ofOwner(acls.owner())) ? null : list;
+    static @Nullable Acl toStored(Acl acl, BucketAcls acls) {
+        return acl.equals(Acl.ofOwner(acls.owner())) ? null : acl;
     }
 
     /**
  * Returns an object's effective ACL, even if none is stored.
  */
-    static AccessList ofFound(ObjectVersion version, BucketAcls acls) {
-        AccessList list = version.acl();
-        return list == null || !acls.ownership().listsCount()
-                ? AccessList.ofOwner(acls.owner())
-                : list;
+    static Acl effectiveAcl(ObjectVersion version, BucketAcls acls) {
+        Acl acl = version.acl();
+        return acl == null || !acls.ownership().aclsEnabled()
+                ? Acl.ofOwner(acls.owner())
+                : acl;
     }
 
     /**
@@ -67,7 +67,7 @@ final class ObjectAcls {
     static void requireAllowed(S3Call call, String bucket, List<Grant> grants) {
         boolean blocked =
                 grants.stream().anyMatch(Grant::isPublic)
-                        && BucketPolicies.isBlocked(
+                        && BucketAccessCache.isBlocked(
                                 call.backend().metadata(), bucket, "BlockPublicAcls");
         if (blocked) {
             throw S3Error.ACCESS_DENIED.failure(

@@ -36,7 +36,7 @@ final class ObjectBodies {
             Backend backend, StorageClass storageClass, BodySource body, long lengthBytes)
             throws IOException {
         if (lengthBytes == RequestBody.UNKNOWN_LENGTH) {
-            return storeToItsEnd(backend, storageClass, body);
+            return storeUnknownLength(backend, storageClass, body);
         }
         if (lengthBytes > inlineBytesMax(backend, storageClass)) {
             return new ObjectBody.Streamed(
@@ -50,7 +50,7 @@ final class ObjectBodies {
                 throw new EOFException("the body is shorter than its declared length");
             }
         }
-        return backend.inline().seal(small.array());
+        return backend.inline().encrypt(small.array());
     }
 
     /**
@@ -60,34 +60,34 @@ final class ObjectBodies {
         return storageClass.datacenters().isEmpty() ? backend.inlineSizeBytesMax() : 0;
     }
 
-    private static ObjectBody storeToItsEnd(
+    private static ObjectBody storeUnknownLength(
             Backend backend, StorageClass storageClass, BodySource body) throws IOException {
         ByteBuffer first = ByteBuffer.allocate(inlineBytesMax(backend, storageClass) + 1);
         while (first.hasRemaining()) {
             if (body.read(first) < 0) {
                 backend.writer().requireWritable(storageClass);
                 byte[] all = Arrays.copyOf(first.array(), first.position());
-                return backend.inline().seal(all);
+                return backend.inline().encrypt(all);
             }
         }
         first.flip();
-        BodySource whole = new Rejoined(first, body);
+        BodySource combined = new PrefixedSource(first, body);
         return new ObjectBody.Streamed(
-                List.of(storeStream(backend, storageClass, whole, StreamWriter.UNKNOWN_LENGTH)));
+                List.of(storeStream(backend, storageClass, combined, StreamWriter.UNKNOWN_LENGTH)));
     }
 
     /**
  * Replays bytes that were already read, then continues with the rest of the body.
  */
-    private record Rejoined(ByteBuffer first, BodySource rest) implements BodySource {
+    private record PrefixedSource(ByteBuffer first, BodySource rest) implements BodySource {
         @Override
         public int read(ByteBuffer into) throws IOException {
             return first.hasRemaining() ? move(first, into) : rest.read(into);
         }
 
         @Override
-        public void whenPaused(Runnable paused) {
-            rest.whenPaused(paused);
+        public void onStall(Runnable paused) {
+            rest.onStall(paused);
         }
     }
 
@@ -121,7 +121,7 @@ final class ObjectBodies {
             case ObjectBody.Inline inline ->
                     sink.write(
                             Unpooled.wrappedBuffer(
-                                    backend.inline().open(inline), (int) offset, (int) length));
+                                    backend.inline().decrypt(inline), (int) offset, (int) length));
             case ObjectBody.Streamed streamed ->
                     backend.reader().read(streamed.streams(), offset, length, sink);
         }

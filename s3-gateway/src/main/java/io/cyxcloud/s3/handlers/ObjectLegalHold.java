@@ -1,7 +1,7 @@
 package io.cyxcloud.s3.handlers;
 
 import io.cyxcloud.events.object.ObjectCommand;
-import io.cyxcloud.s3.core.LockGrammar;
+import io.cyxcloud.s3.core.LockParser;
 import io.cyxcloud.s3.core.ObjectNames;
 import java.io.IOException;
 
@@ -19,17 +19,17 @@ final class ObjectLegalHold implements OperationHandler {
         }
         ObjectRetention.requireLock(call);
         return Reply.xml(
-                LockGrammar.legalHoldDocument(ObjectReads.found(call).row().version().legalHold()));
+                LockParser.legalHoldDocument(ObjectReads.lookUp(call).row().version().legalHold()));
     }
 
     private static Reply put(S3Call call) throws IOException {
         Backend backend = call.backend();
-        boolean hold = LockGrammar.legalHold(call.document(DOCUMENT_BYTES_MAX));
+        boolean hold = LockParser.legalHold(call.document(DOCUMENT_BYTES_MAX));
         var _ =
-                Failures.accepted(
+                S3ErrorMapper.accepted(
                         backend.metadata()
                                 .execute(
-                                        new ObjectCommand.HoldObject(
+                                        new ObjectCommand.SetObjectLegalHold(
                                                 backend.commandId(),
                                                 call.bucket(),
                                                 call.key(),

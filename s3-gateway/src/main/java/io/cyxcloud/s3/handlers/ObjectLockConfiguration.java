@@ -4,7 +4,7 @@ import io.cyxcloud.events.bucket.BucketCommand;
 import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.DefaultRetention;
 import io.cyxcloud.events.state.BucketRow;
-import io.cyxcloud.s3.core.LockGrammar;
+import io.cyxcloud.s3.core.LockParser;
 import io.cyxcloud.s3.core.S3Error;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -21,28 +21,28 @@ final class ObjectLockConfiguration implements OperationHandler {
             set(
                     call,
                     call.bucketRow(),
-                    LockGrammar.configuration(call.document(DOCUMENT_BYTES_MAX)));
+                    LockParser.configuration(call.document(DOCUMENT_BYTES_MAX)));
             return Reply.empty(200);
         }
-        BucketRules rules = BucketVersions.rules(call);
+        BucketRules rules = BucketVersioningHandler.rules(call);
         if (!rules.objectLock()) {
             throw S3Error.NO_SUCH_OBJECT_LOCK_CONFIGURATION
                     .failure()
                     .with("BucketName", call.bucketName());
         }
-        return Reply.xml(LockGrammar.configurationDocument(rules.defaultRetention()));
+        return Reply.xml(LockParser.configurationDocument(rules.defaultRetention()));
     }
 
-    private static void set(S3Call call, BucketRow row, @Nullable DefaultRetention byDefault) {
+    private static void set(S3Call call, BucketRow row, @Nullable DefaultRetention defaultRetention) {
         Backend backend = call.backend();
         var _ =
-                Failures.done(
+                S3ErrorMapper.done(
                         backend.metadata()
                                 .execute(
                                         new BucketCommand.SetObjectLock(
                                                 backend.commandId(),
                                                 row.name(),
-                                                byDefault,
+                                                defaultRetention,
                                                 backend.nowMs().getAsLong(),
                                                 row.bucket())));
     }

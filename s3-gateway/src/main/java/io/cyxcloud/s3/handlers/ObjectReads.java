@@ -3,16 +3,16 @@ package io.cyxcloud.s3.handlers;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.Retention;
-import io.cyxcloud.s3.core.AskedEncryption;
+import io.cyxcloud.s3.core.RequestedEncryption;
 import io.cyxcloud.s3.core.ByteRange;
 import io.cyxcloud.s3.core.ChecksumAlgorithm;
 import io.cyxcloud.s3.core.HttpDate;
 import io.cyxcloud.s3.core.IsoTime;
-import io.cyxcloud.s3.core.LockGrammar;
+import io.cyxcloud.s3.core.LockParser;
 import io.cyxcloud.s3.core.ObjectHeaders;
 import io.cyxcloud.s3.core.Preconditions;
 import io.cyxcloud.s3.core.S3Error;
-import io.cyxcloud.s3.core.lifecycle.LifecycleText;
+import io.cyxcloud.s3.core.lifecycle.LifecycleFormatter;
 import io.cyxcloud.s3.core.policy.Action;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -26,20 +26,20 @@ final class ObjectReads {
     /**
  * A response without its data. {@code offset} is the position of the first byte within the object.
  */
-    record Answer(
+    record ReadPlan(
             int status,
             Map<String, String> headers,
             ObjectBody body,
             long offset,
             long length,
-            BodyKey key) {}
+            BodyEncryption key) {}
 
     private ObjectReads() {}
 
     /**
  * Looks up and authorizes the request's object, as of a past time if requested.
  */
-    static VersionParameter.Found found(S3Call call) {
+    static VersionParameter.Found lookUp(S3Call call) {
         OptionalLong asOf = AsOf.of(call);
         VersionParameter.Found found =
                 asOf.isPresent()
@@ -48,9 +48,9 @@ final class ObjectReads {
                         : VersionParameter.find(
                                 call, call.bucket(), call.key(), VersionParameter.of(call.query()));
         if (asOf.isPresent()) {
-            call.requireFoundAsOf(found);
+            call.authorizeFoundAsOf(found);
         } else {
-            call.requireFound(found.row().version());
+            call.authorizeFound(found.row().version());
         }
         return found;
     }
@@ -59,26 +59,26 @@ final class ObjectReads {
  * Evaluates preconditions and the range, and builds the response headers.
  * @throws io.cyxcloud.s3.core.S3Exception NoSuchKey, NoSuchVersion, PreconditionFailed, InvalidRange, InvalidPart
  */
-    static Answer answer(S3Call call) {
-        if (call.headers().has(AskedEncryption.METHOD)) {
+    static ReadPlan plan(S3Call call) {
+        if (call.headers().has(RequestedEncryption.METHOD)) {
             throw Parameters.invalid(
-                    AskedEncryption.METHOD,
-                    String.valueOf(call.headers().first(AskedEncryption.METHOD)),
+                    RequestedEncryption.METHOD,
+                    String.valueOf(call.headers().first(RequestedEncryption.METHOD)),
                     "The header is not supported for this operation");
         }
-        VersionParameter.Found found = found(call);
+        VersionParameter.Found found = lookUp(call);
         ObjectVersion version = found.row().version();
         if (call.query().has("partNumber")) { // S3 reports an invalid part number before a missing encryption key
             var _ = part(version, Parameters.partNumber(call.query()), new TreeMap<>());
         }
-        BodyKey key = BodyKey.ofFound(call, version);
+        BodyEncryption key = BodyEncryption.ofStored(call, version);
         Map<String, String> headers = new TreeMap<>(found.header());
-        headers.putAll(LifecycleText.headers(found.expiry()));
+        headers.putAll(LifecycleFormatter.headers(found.expiry()));
         headers.put("ETag", "\"" + version.etag() + "\"");
         headers.put("Last-Modified", HttpDate.format(version.modifiedMs()));
         headers.put("Accept-Ranges", "bytes");
         Preconditions.Outcome outcome =
-                Preconditions.judge(
+                Preconditions.evaluate(
                         call.headers(),
                         "",
                         version.etag(),
@@ -88,7 +88,7 @@ final class ObjectReads {
             throw S3Error.PRECONDITION_FAILED.failure();
         }
         if (outcome == Preconditions.Outcome.NOT_MODIFIED) {
-            return new Answer(304, headers, version.body(), 0, 0, key);
+            return new ReadPlan(304, headers, version.body(), 0, 0, key);
         }
         version.headers().forEach((name, value) -> headers.put(name, printable(value)));
         version.userMetadata()
@@ -96,14 +96,14 @@ final class ObjectReads {
         if (!version.storageClass().equals("STANDARD")) {
             headers.put("x-amz-storage-class", version.storageClass());
         }
-        headers.putAll(key.answer());
-        extras(call, found, headers);
-        override(call, headers);
+        headers.putAll(key.responseHeaders());
+        addPermittedHeaders(call, found, headers);
+        applyResponseOverrides(call, headers);
         return ranged(call, version, headers, key);
     }
 
     /** As in S3, each header is sent only if the caller may read that part of the object. */
-    private static void extras(
+    private static void addPermittedHeaders(
             S3Call call, VersionParameter.Found found, Map<String, String> headers) {
         ObjectVersion version = found.row().version();
         Action tagging =
@@ -115,16 +115,16 @@ final class ObjectReads {
         }
         Retention retention = version.retention();
         if (retention != null && call.allows(Action.GET_OBJECT_RETENTION, found)) {
-            headers.put(LockGrammar.MODE_HEADER, retention.mode().name());
-            headers.put(LockGrammar.UNTIL_HEADER, IsoTime.format(retention.untilMs()));
+            headers.put(LockParser.MODE_HEADER, retention.mode().name());
+            headers.put(LockParser.UNTIL_HEADER, IsoTime.format(retention.untilMs()));
         }
         if (version.legalHold() && call.allows(Action.GET_OBJECT_LEGAL_HOLD, found)) {
-            headers.put(LockGrammar.HOLD_HEADER, "ON");
+            headers.put(LockParser.HOLD_HEADER, "ON");
         }
     }
 
-    private static Answer ranged(
-            S3Call call, ObjectVersion version, Map<String, String> headers, BodyKey key) {
+    private static ReadPlan ranged(
+            S3Call call, ObjectVersion version, Map<String, String> headers, BodyEncryption key) {
         long size = version.sizeBytes();
         String range = call.headers().first("range");
         ByteRange chosen;
@@ -138,12 +138,12 @@ final class ObjectReads {
                 call.headers(), version.etag(), version.modifiedMs())) {
             chosen = ByteRange.of(range, size);
         } else {
-            chosen = new ByteRange.Whole();
+            chosen = new ByteRange.Full();
         }
         return switch (chosen) {
-            case ByteRange.Whole _ -> {
+            case ByteRange.Full _ -> {
                 checksums(call, version, headers);
-                yield new Answer(
+                yield new ReadPlan(
                         call.query().has("partNumber") ? 206 : 200,
                         headers,
                         version.body(),
@@ -158,7 +158,7 @@ final class ObjectReads {
                 if (call.query().has("partNumber")) {
                     checksums(call, version, headers);
                 }
-                yield new Answer(
+                yield new ReadPlan(
                         206, headers, version.body(), part.first(), part.lengthBytes(), key);
             }
             case ByteRange.Unsatisfiable _ ->
@@ -184,12 +184,12 @@ final class ObjectReads {
                                 .sum();
                 long length = streamed.streams().get(number - 1).lengthBytes();
                 return length == 0
-                        ? new ByteRange.Whole() // only possible for an object with a single empty part
+                        ? new ByteRange.Full() // only possible for an object with a single empty part
                         : new ByteRange.Part(first, first + length - 1);
             }
         } else if (number == 1) {
             return version.sizeBytes() == 0
-                    ? new ByteRange.Whole()
+                    ? new ByteRange.Full()
                     : new ByteRange.Part(0, version.sizeBytes() - 1);
         }
         throw S3Error.INVALID_PART.failure("The requested partnumber is not satisfiable");
@@ -218,7 +218,7 @@ final class ObjectReads {
     /**
  * Applies the response-* parameters, which only signed requests may use.
  */
-    private static void override(S3Call call, Map<String, String> headers) {
+    private static void applyResponseOverrides(S3Call call, Map<String, String> headers) {
         for (String name :
                 new String[] {
                     "cache-control",

@@ -2,7 +2,7 @@ package io.cyxcloud.s3.handlers;
 
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.Retention;
-import io.cyxcloud.s3.core.LockGrammar;
+import io.cyxcloud.s3.core.LockParser;
 import io.cyxcloud.s3.core.ObjectNames;
 import io.cyxcloud.s3.core.S3Error;
 import java.io.IOException;
@@ -20,28 +20,28 @@ final class ObjectRetention implements OperationHandler {
             return put(call);
         }
         requireLock(call);
-        Retention retention = ObjectReads.found(call).row().version().retention();
+        Retention retention = ObjectReads.lookUp(call).row().version().retention();
         if (retention == null) {
             throw S3Error.NO_SUCH_OBJECT_LOCK.failure();
         }
-        return Reply.xml(LockGrammar.document(retention));
+        return Reply.xml(LockParser.document(retention));
     }
 
     private static Reply put(S3Call call) throws IOException {
         Backend backend = call.backend();
         long nowMs = backend.nowMs().getAsLong();
-        Retention retention = LockGrammar.retention(call.document(DOCUMENT_BYTES_MAX), nowMs);
+        Retention retention = LockParser.retention(call.document(DOCUMENT_BYTES_MAX), nowMs);
         var _ =
-                Failures.accepted(
+                S3ErrorMapper.accepted(
                         backend.metadata()
                                 .execute(
-                                        new ObjectCommand.RetainObject(
+                                        new ObjectCommand.SetObjectRetention(
                                                 backend.commandId(),
                                                 call.bucket(),
                                                 call.key(),
                                                 VersionParameter.of(call.query()),
                                                 retention,
-                                                LockGrammar.bypassesGovernance(call.headers()),
+                                                LockParser.bypassesGovernance(call.headers()),
                                                 nowMs)));
         return Reply.empty(200);
     }
@@ -50,7 +50,7 @@ final class ObjectRetention implements OperationHandler {
  * Rejects the request unless the bucket has object lock enabled.
  */
     static void requireLock(S3Call call) {
-        if (!BucketVersions.rules(call).objectLock()) {
+        if (!BucketVersioningHandler.rules(call).objectLock()) {
             throw S3Error.INVALID_REQUEST.failure("Bucket is missing Object Lock Configuration");
         }
     }

@@ -26,7 +26,7 @@ final class ObjectTags implements OperationHandler {
                             200);
             case "DELETE" -> set(call, Map.of(), 204);
             default -> {
-                VersionParameter.Found found = ObjectReads.found(call);
+                VersionParameter.Found found = ObjectReads.lookUp(call);
                 yield new Reply.Document(
                         200, found.header(), Tagging.document(found.row().version().tags()));
             }
@@ -38,12 +38,12 @@ final class ObjectTags implements OperationHandler {
         VersionName version = VersionParameter.of(call.query());
         ObjectRow tagged = backend.metadata().find(call.bucket(), call.key(), version).row();
         if (tagged != null) {
-            call.requireFound(tagged.version());
+            call.authorizeFound(tagged.version());
         }
         return new Reply.Empty(
                 status,
                 VersionParameter.header(
-                        Failures.accepted(
+                        S3ErrorMapper.accepted(
                                         backend.metadata()
                                                 .execute(
                                                         new ObjectCommand.TagObject(

@@ -46,7 +46,7 @@ final class Parts {
     }
 
     static void commit(S3Call call, BucketId bucket, UploadId upload, UploadPart part) {
-        Failures.accepted(
+        S3ErrorMapper.accepted(
                 call.backend()
                         .metadata()
                         .execute(

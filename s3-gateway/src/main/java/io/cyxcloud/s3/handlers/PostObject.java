@@ -33,9 +33,9 @@ final class PostObject implements OperationHandler {
     private static final String BUCKET = "bucket";
 
     private final PostSignature signatures;
-    private final Forward put;
+    private final InternalDispatch put;
 
-    PostObject(PostSignature signatures, Forward put) {
+    PostObject(PostSignature signatures, InternalDispatch put) {
         this.signatures = signatures;
         this.put = put;
     }
@@ -65,7 +65,7 @@ final class PostObject implements OperationHandler {
         Authentication signature =
                 signatures.authenticate(
                         fields, call.backend().credentials(), call.backend().nowMs().getAsLong());
-        SizeRange sizes = allowed(call, fields, bucket);
+        SizeRange sizes = checkPolicy(call, fields, bucket);
         RequestHead head =
                 new RequestHead(
                         "PUT",
@@ -73,14 +73,14 @@ final class PostObject implements OperationHandler {
                         Query.parse(null),
                         fields.headers(call.headers()));
         Reply written =
-                put.answer(
+                put.dispatch(
                         head,
                         new Resource(bucket, key),
                         signature,
                         new FormFile(form, sizes, call.body()),
-                        call.access().peer(),
-                        call.notes());
-        return answer(call, fields, key, written);
+                        call.authorizer().peer(),
+                        call.context());
+        return buildResponse(call, fields, key, written);
     }
 
     /**
@@ -88,7 +88,7 @@ final class PostObject implements OperationHandler {
  */
     private static PostFields fields(FormData form) throws IOException {
         PostFields.Builder fields = new PostFields.Builder();
-        int left = FIELDS_BYTES_MAX;
+        int remainingBytes = FIELDS_BYTES_MAX;
         while (true) {
             FormData.Part part = form.next();
             if (part == null) {
@@ -97,14 +97,14 @@ final class PostObject implements OperationHandler {
             if (part.name().equalsIgnoreCase("file")) {
                 return fields.build(part.filename() == null ? "" : part.filename());
             }
-            left -= part.name().length();
-            String value = left < 0 ? null : form.text(left);
+            remainingBytes -= part.name().length();
+            String value = remainingBytes < 0 ? null : form.text(remainingBytes);
             if (value == null) {
                 throw S3Error.MAX_POST_PRE_DATA_LENGTH_EXCEEDED
                         .failure()
                         .with("MaxPostPreDataLengthBytes", Integer.toString(FIELDS_BYTES_MAX));
             }
-            left -= value.length();
+            remainingBytes -= value.length();
             fields.add(part.name(), value);
         }
     }
@@ -112,7 +112,7 @@ final class PostObject implements OperationHandler {
     /**
  * Checks the form against its policy and returns the allowed file size.
  */
-    private static SizeRange allowed(S3Call call, PostFields fields, String bucket) {
+    private static SizeRange checkPolicy(S3Call call, PostFields fields, String bucket) {
         String named = fields.first(BUCKET);
         if (named != null && !named.equals(bucket)) {
             throw S3Error.ACCESS_DENIED.failure(
@@ -127,7 +127,7 @@ final class PostObject implements OperationHandler {
         return policy.sizes();
     }
 
-    private static Reply answer(S3Call call, PostFields fields, String key, Reply written) {
+    private static Reply buildResponse(S3Call call, PostFields fields, String key, Reply written) {
         String bucket = call.bucketName();
         String etag = String.valueOf(written.headers().get("ETag"));
         Map<String, String> headers = new TreeMap<>(written.headers());
@@ -165,25 +165,25 @@ final class PostObject implements OperationHandler {
  */
     private static @Nullable String redirect(
             PostFields fields, String bucket, String key, String etag) {
-        String wanted = fields.first("success_action_redirect");
-        wanted = wanted == null ? fields.first("redirect") : wanted;
-        if (wanted == null) {
+        String target = fields.first("success_action_redirect");
+        target = target == null ? fields.first("redirect") : target;
+        if (target == null) {
             return null;
         }
         try {
-            URI uri = new URI(wanted);
+            URI uri = new URI(target);
             if (uri.getHost() == null
                     || !("http".equals(uri.getScheme()) || "https".equals(uri.getScheme()))) {
                 return null;
             }
-            String more =
+            String resultQuery =
                     "bucket=%s&key=%s&etag=%s"
                             .formatted(
                                     UriCodec.encode(bucket),
                                     UriCodec.encode(key),
                                     UriCodec.encode(etag));
-            String base = uri.getRawFragment() == null ? wanted : wanted.split("#", 2)[0];
-            return base + (uri.getRawQuery() == null ? "?" : "&") + more;
+            String base = uri.getRawFragment() == null ? target : target.split("#", 2)[0];
+            return base + (uri.getRawQuery() == null ? "?" : "&") + resultQuery;
         } catch (URISyntaxException e) {
             return null;
         }

@@ -1,11 +1,11 @@
 package io.cyxcloud.s3.handlers;
 
 import io.cyxcloud.events.bucket.BucketSetting;
-import io.cyxcloud.events.object.AccessList;
+import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.state.BucketRow;
 import io.cyxcloud.s3.core.S3Error;
-import io.cyxcloud.s3.core.acl.AclGrammar;
+import io.cyxcloud.s3.core.acl.AclParser;
 import io.cyxcloud.s3.core.acl.AclHeaders;
 import io.cyxcloud.s3.core.policy.BucketAcls;
 import java.io.IOException;
@@ -19,25 +19,25 @@ final class PutAcl implements OperationHandler {
 
     @Override
     public Reply handle(S3Call call) throws IOException {
-        return call.resource().key() == null ? ofBucket(call) : ofObject(call);
+        return call.resource().key() == null ? putBucketAcl(call) : putObjectAcl(call);
     }
 
-    private static Reply ofBucket(S3Call call) throws IOException {
+    private static Reply putBucketAcl(S3Call call) throws IOException {
         BucketRow bucket = call.bucketRow();
-        BucketAcls acls = BucketPolicies.acls(call.backend().metadata(), bucket);
-        AccessList list = asked(call, acls, bucket.owner());
-        BucketDocument.set(call, bucket, BucketSetting.ACL, BucketAclDocument.of(list));
+        BucketAcls acls = BucketAccessCache.acls(call.backend().metadata(), bucket);
+        Acl acl = requestedAcl(call, acls, bucket.owner());
+        BucketSettingHandler.set(call, bucket, BucketSetting.ACL, BucketAclDocument.encode(acl));
         return Reply.empty(200);
     }
 
-    private static Reply ofObject(S3Call call) throws IOException {
-        VersionParameter.Found found = ObjectReads.found(call);
+    private static Reply putObjectAcl(S3Call call) throws IOException {
+        VersionParameter.Found found = ObjectReads.lookUp(call);
         BucketAcls acls = call.acls();
         String owner = acls.ownerOf(found.row().version().acl());
-        AccessList list = asked(call, acls, owner);
+        Acl acl = requestedAcl(call, acls, owner);
         Backend backend = call.backend();
         var _ =
-                Failures.accepted(
+                S3ErrorMapper.accepted(
                         backend.metadata()
                                 .execute(
                                         new ObjectCommand.SetObjectAcl(
@@ -46,7 +46,7 @@ final class PutAcl implements OperationHandler {
                                                 call.key(),
                                                 VersionParameter.of(call.query()),
                                                 found.row().version().id(),
-                                                ObjectAcls.written(list, acls),
+                                                ObjectAcls.toStored(acl, acls),
                                                 backend.nowMs().getAsLong())));
         return new Reply.Empty(200, found.header());
     }
@@ -54,20 +54,20 @@ final class PutAcl implements OperationHandler {
     /**
  * Reads the requested ACL from either the headers or the body.
  */
-    private static AccessList asked(S3Call call, BucketAcls acls, String owner) throws IOException {
+    private static Acl requestedAcl(S3Call call, BucketAcls acls, String owner) throws IOException {
         byte[] document = call.document(DOCUMENT_BYTES_MAX);
-        if (!acls.ownership().listsCount()) {
+        if (!acls.ownership().aclsEnabled()) {
             throw S3Error.ACCESS_CONTROL_LIST_NOT_SUPPORTED.failure();
         }
-        @Nullable AccessList ofHeaders = AclHeaders.list(call.headers(), owner, acls.owner());
-        if (ofHeaders != null && document.length > 0) {
+        @Nullable Acl fromHeaders = AclHeaders.acl(call.headers(), owner, acls.owner());
+        if (fromHeaders != null && document.length > 0) {
             throw S3Error.UNEXPECTED_CONTENT.failure();
         }
-        if (ofHeaders == null && document.length == 0) {
+        if (fromHeaders == null && document.length == 0) {
             throw S3Error.MISSING_SECURITY_HEADER.failure();
         }
-        AccessList list = ofHeaders == null ? AclGrammar.parse(document, owner) : ofHeaders;
-        ObjectAcls.requireAllowed(call, call.bucketName(), list.grants());
-        return list;
+        Acl acl = fromHeaders == null ? AclParser.parse(document, owner) : fromHeaders;
+        ObjectAcls.requireAllowed(call, call.bucketName(), acl.grants());
+        return acl;
     }
 }

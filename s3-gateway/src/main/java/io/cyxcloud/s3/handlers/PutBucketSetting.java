@@ -16,8 +16,8 @@ final class PutBucketSetting implements OperationHandler {
         var _ = call.bucketRow();
         byte[] document = call.document(DOCUMENT_BYTES_MAX);
         return "accelerate".equals(S3Api.subresource(call.query()))
-                ? settled(document, "AccelerateConfiguration", "Status", "Suspended", "Enabled")
-                : settled(
+                ? acceptDefaultOnly(document, "AccelerateConfiguration", "Status", "Suspended", "Enabled")
+                : acceptDefaultOnly(
                         document,
                         "RequestPaymentConfiguration",
                         "Payer",
@@ -25,13 +25,13 @@ final class PutBucketSetting implements OperationHandler {
                         "Requester");
     }
 
-    private static Reply settled(
-            byte[] document, String root, String name, String holds, String missing) {
-        String wanted = XmlElement.parse(document, root).childText(name);
-        if (holds.equals(wanted)) {
+    private static Reply acceptDefaultOnly(
+            byte[] document, String root, String name, String supported, String unsupported) {
+        String requested = XmlElement.parse(document, root).childText(name);
+        if (supported.equals(requested)) {
             return Reply.empty(200);
         }
-        throw missing.equals(wanted)
+        throw unsupported.equals(requested)
                 ? S3Error.NOT_IMPLEMENTED.failure()
                 : S3Error.MALFORMED_XML.failure();
     }

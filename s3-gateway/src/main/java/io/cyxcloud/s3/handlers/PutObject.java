@@ -14,7 +14,7 @@ import io.cyxcloud.s3.core.ChecksumAlgorithm;
 import io.cyxcloud.s3.core.ObjectHeaders;
 import io.cyxcloud.s3.core.ObjectNames;
 import io.cyxcloud.s3.core.Operation;
-import io.cyxcloud.s3.core.lifecycle.LifecycleText;
+import io.cyxcloud.s3.core.lifecycle.LifecycleFormatter;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Set;
@@ -31,19 +31,19 @@ final class PutObject implements OperationHandler {
         WriteCondition condition = Parameters.writeCondition(call.headers());
         ObjectHeaders meta = ObjectHeaders.of(call.headers());
         WriteExtras extras = WriteExtras.of(call);
-        BodyKey key = BodyKey.ofNew(call);
-        Backend backend = key.writing(call, meta, extras.tags());
+        BodyEncryption key = BodyEncryption.ofNew(call);
+        Backend backend = key.backendForWrite(call, meta, extras.tags());
         Upload upload = call.upload();
-        CopyReads.algorithms(call, Set.of()).forEach(upload::compute);
+        CopySupport.algorithms(call, Set.of()).forEach(upload::compute);
         BucketId bucket = call.bucket();
         boolean isKnown = upload.lengthBytes() != RequestBody.UNKNOWN_LENGTH;
-        call.requireRoom(1, isKnown ? upload.lengthBytes() : 0);
+        call.reserveQuota(1, isKnown ? upload.lengthBytes() : 0);
         ObjectBody body =
                 ObjectBodies.store(
                         backend, call.inRegion(storageClass), upload, upload.lengthBytes());
         Upload.Digests digests = upload.finish();
         if (!isKnown) {
-            call.requireRoom(0, upload.lengthBytes());
+            call.reserveQuota(0, upload.lengthBytes());
         }
         ObjectVersion version =
                 new ObjectVersion(
@@ -57,7 +57,7 @@ final class PutObject implements OperationHandler {
                         digests.checksums(),
                         body);
         ObjectReply.ObjectWritten written =
-                Failures.written(
+                S3ErrorMapper.written(
                         backend.metadata()
                                 .execute(
                                         new ObjectCommand.CommitObject(
@@ -70,9 +70,9 @@ final class PutObject implements OperationHandler {
                                                 method(call))));
         Map<String, String> headers = checksumHeaders(digests.checksums());
         headers.put("ETag", "\"" + written.etag() + "\"");
-        headers.putAll(key.answer());
-        headers.putAll(VersionParameter.ofNew(written.name()));
-        headers.putAll(LifecycleText.headers(written.expiry()));
+        headers.putAll(key.responseHeaders());
+        headers.putAll(VersionParameter.headerForWrite(written.name()));
+        headers.putAll(LifecycleFormatter.headers(written.expiry()));
         if (!digests.checksums().isEmpty()) {
             headers.put("x-amz-checksum-type", "FULL_OBJECT");
         }
@@ -80,7 +80,7 @@ final class PutObject implements OperationHandler {
     }
 
     private static WriteMethod method(S3Call call) {
-        return call.notes().operation() == Operation.POST_OBJECT
+        return call.context().operation() == Operation.POST_OBJECT
                 ? WriteMethod.POST
                 : WriteMethod.PUT;
     }

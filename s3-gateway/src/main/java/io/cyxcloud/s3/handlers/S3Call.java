@@ -1,6 +1,6 @@
 package io.cyxcloud.s3.handlers;
 
-import io.cyxcloud.events.object.AccessList;
+import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.events.object.ObjectTemplate;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.query.StoredSize;
@@ -11,7 +11,7 @@ import io.cyxcloud.events.value.VersionName;
 import io.cyxcloud.s3.body.RequestBody;
 import io.cyxcloud.s3.body.Upload;
 import io.cyxcloud.s3.core.Addressing.Resource;
-import io.cyxcloud.s3.core.AskedEncryption;
+import io.cyxcloud.s3.core.RequestedEncryption;
 import io.cyxcloud.s3.core.Authentication;
 import io.cyxcloud.s3.core.CopySource;
 import io.cyxcloud.s3.core.Credential;
@@ -36,10 +36,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * An authenticated or anonymous S3 request. Handlers obtain buckets through this class, which returns a bucket only if the sender has the required permissions on it. Used by one thread at a time.
  * @param api the request members that the operation accepts
- * @param needs the permissions that the request requires on its target bucket
+ * @param permissions the permissions that the request requires on its target bucket
  * @param encryption the buckets' default encryption settings
  * @param quotas the storage quota enforcer
- * @param notes collects facts for reporting when the request ends
+ * @param context collects facts for reporting when the request ends
  */
 record S3Call(
         ApiOperation api,
@@ -48,11 +48,11 @@ record S3Call(
         Authentication signature,
         RequestBody body,
         Backend backend,
-        Access access,
-        List<Need> needs,
-        BucketEncryption encryption,
-        Quotas quotas,
-        RequestNotes notes) {
+        RequestAuthorizer authorizer,
+        List<RequiredPermission> permissions,
+        DefaultEncryptionCache encryption,
+        QuotaEnforcer quotas,
+        RequestContext context) {
     private static final String EXPECTED_OWNER = "x-amz-expected-bucket-owner";
     private static final String EXPECTED_SOURCE_OWNER = "x-amz-source-expected-bucket-owner";
 
@@ -65,7 +65,7 @@ record S3Call(
  */
     String url() {
         String host = headers().first("host");
-        return (access.peer().secure() ? "https://" : "http://")
+        return (authorizer.peer().secure() ? "https://" : "http://")
                 + (host == null ? "" : host)
                 + UriCodec.encodePath(head.path());
     }
@@ -110,32 +110,32 @@ record S3Call(
  * Returns the bucket id, possibly from the cache. Object calls detect a deleted bucket themselves.
  */
     BucketId bucket() {
-        return resolved(bucketName(), EXPECTED_OWNER, needs).bucket();
+        return resolved(bucketName(), EXPECTED_OWNER, permissions).bucket();
     }
 
     /**
  * Returns the id of a copy's source bucket, if the sender may read the source object.
  */
     BucketId sourceBucket(CopySource source) {
-        return resolved(source.bucket(), EXPECTED_SOURCE_OWNER, List.of(readOf(source))).bucket();
+        return resolved(source.bucket(), EXPECTED_SOURCE_OWNER, List.of(readPermission(source))).bucket();
     }
 
-    private static Need readOf(CopySource source) {
+    private static RequiredPermission readPermission(CopySource source) {
         VersionName version = source.version();
-        return Need.onObject(
+        return RequiredPermission.onObject(
                         version == null ? Action.GET_OBJECT : Action.GET_OBJECT_VERSION,
                         source.key(),
                         version == null ? null : version.text())
-                .judgedOnceFound();
+                .deferredUntilLookup();
     }
 
     /**
  * Authorizes reading a copy source against its ACL and tags.
  */
-    void requireSourceFound(CopySource source, ObjectVersion found) {
-        List<Need> read = List.of(readOf(source));
+    void authorizeSource(CopySource source, ObjectVersion found) {
+        List<RequiredPermission> read = List.of(readPermission(source));
         BucketRow row = resolved(source.bucket(), EXPECTED_SOURCE_OWNER, read);
-        if (!access.allowsOnceFound(row, read, found.acl(), found.tags(), false)) {
+        if (!authorizer.allowsAfterLookup(row, read, found.acl(), found.tags(), false)) {
             throw S3Error.ACCESS_DENIED.failure();
         }
     }
@@ -144,8 +144,8 @@ record S3Call(
  * Authorizes the request against the ACL and tags of the object that was looked up.
  * @throws io.cyxcloud.s3.core.S3Exception AccessDenied
  */
-    void requireFound(ObjectVersion found) {
-        requireFound(found.acl(), found.tags());
+    void authorizeFound(ObjectVersion found) {
+        authorizeFound(found.acl(), found.tags());
     }
 
     /**
@@ -154,15 +154,15 @@ record S3Call(
      *
      * @throws io.cyxcloud.s3.core.S3Exception AccessDenied
      */
-    void requireFoundAsOf(VersionParameter.Found found) {
-        BucketRow row = resolved(bucketName(), EXPECTED_OWNER, needs);
+    void authorizeFoundAsOf(VersionParameter.Found found) {
+        BucketRow row = resolved(bucketName(), EXPECTED_OWNER, permissions);
         String versionId = found.row().name().text();
-        List<Need> both =
-                needs.stream()
-                        .flatMap(need -> Stream.of(need, need.withVersion(versionId)))
+        List<RequiredPermission> both =
+                permissions.stream()
+                        .flatMap(permission -> Stream.of(permission, permission.withVersion(versionId)))
                         .toList();
-        AccessList acl = found.row().version().acl();
-        if (!tagSets(found).allMatch(tags -> access.allowsOnceFound(row, both, acl, tags, true))) {
+        Acl acl = found.row().version().acl();
+        if (!tagSets(found).allMatch(tags -> authorizer.allowsAfterLookup(row, both, acl, tags, true))) {
             throw S3Error.ACCESS_DENIED.failure();
         }
     }
@@ -175,19 +175,19 @@ record S3Call(
  * Returns whether the sender may also perform {@code action} on the object that was found.
  */
     boolean allows(Action action, VersionParameter.Found found) {
-        BucketRow row = resolved(bucketName(), EXPECTED_OWNER, needs);
-        Need need = Need.onObject(action, key(), query().first("versionId"));
-        return access.allows(row, tagSets(found).map(need::found).toList());
+        BucketRow row = resolved(bucketName(), EXPECTED_OWNER, permissions);
+        RequiredPermission permission = RequiredPermission.onObject(action, key(), query().first("versionId"));
+        return authorizer.allows(row, tagSets(found).map(permission::withTags).toList());
     }
 
-    /** Like {@link #requireFound(ObjectVersion)}, for an upload. */
-    void requireFound(ObjectTemplate upload) {
-        requireFound(upload.acl(), Map.of());
+    /** Like {@link #authorizeFound(ObjectVersion)}, for an upload. */
+    void authorizeFound(ObjectTemplate upload) {
+        authorizeFound(upload.acl(), Map.of());
     }
 
-    private void requireFound(@Nullable AccessList list, Map<String, String> tags) {
-        BucketRow row = resolved(bucketName(), EXPECTED_OWNER, needs);
-        if (!access.allowsOnceFound(row, needs, list, tags, false)) {
+    private void authorizeFound(@Nullable Acl acl, Map<String, String> tags) {
+        BucketRow row = resolved(bucketName(), EXPECTED_OWNER, permissions);
+        if (!authorizer.allowsAfterLookup(row, permissions, acl, tags, false)) {
             throw S3Error.ACCESS_DENIED.failure();
         }
     }
@@ -195,15 +195,15 @@ record S3Call(
     /**
  * Returns the bucket's default encryption for new objects.
  */
-    AskedEncryption defaultEncryption() {
-        return encryption.of(resolved(bucketName(), EXPECTED_OWNER, needs));
+    RequestedEncryption defaultEncryption() {
+        return encryption.of(resolved(bucketName(), EXPECTED_OWNER, permissions));
     }
 
     /**
  * Binds a storage class to the bucket's region.
  */
     StorageClass inRegion(StorageClass rules) {
-        BucketRow row = resolved(bucketName(), EXPECTED_OWNER, needs);
+        BucketRow row = resolved(bucketName(), EXPECTED_OWNER, permissions);
         return backend.regions().bind(rules, row.location());
     }
 
@@ -212,9 +212,9 @@ record S3Call(
  * @param objectCount the number of new versions
  * @throws io.cyxcloud.s3.core.S3Exception QuotaExceeded
  */
-    void requireRoom(int objectCount, long sizeBytes) {
-        quotas.take(
-                resolved(bucketName(), EXPECTED_OWNER, needs),
+    void reserveQuota(int objectCount, long sizeBytes) {
+        quotas.reserve(
+                resolved(bucketName(), EXPECTED_OWNER, permissions),
                 new StoredSize(objectCount, sizeBytes));
     }
 
@@ -222,7 +222,7 @@ record S3Call(
  * Returns the bucket's ACL settings.
  */
     BucketAcls acls() {
-        return access.acls(resolved(bucketName(), EXPECTED_OWNER, needs));
+        return authorizer.acls(resolved(bucketName(), EXPECTED_OWNER, permissions));
     }
 
     /**
@@ -230,45 +230,45 @@ record S3Call(
  */
     Function<@Nullable String, Owner> owners() {
         BucketAcls acls = acls();
-        return written ->
+        return storedOwner ->
                 backend.credentials()
                         .owner(
-                                written == null || !acls.ownership().listsCount()
+                                storedOwner == null || !acls.ownership().aclsEnabled()
                                         ? acls.owner()
-                                        : written);
+                                        : storedOwner);
     }
 
     /**
  * Requires permission to read the source's tags and to set them on the copy.
  */
-    void requireTagsCopied(CopySource source, Map<String, String> tags) {
+    void authorizeTagCopy(CopySource source, Map<String, String> tags) {
         VersionName version = source.version();
-        Need read =
-                Need.onObject(
+        RequiredPermission read =
+                RequiredPermission.onObject(
                         version == null
                                 ? Action.GET_OBJECT_TAGGING
                                 : Action.GET_OBJECT_VERSION_TAGGING,
                         source.key(),
                         version == null ? null : version.text());
-        var _ = resolved(source.bucket(), EXPECTED_SOURCE_OWNER, List.of(read.found(tags)));
-        require(List.of(Need.onObject(Action.PUT_OBJECT_TAGGING, key(), null)));
+        var _ = resolved(source.bucket(), EXPECTED_SOURCE_OWNER, List.of(read.withTags(tags)));
+        require(List.of(RequiredPermission.onObject(Action.PUT_OBJECT_TAGGING, key(), null)));
     }
 
     /**
  * Requires the given permissions on the request's bucket.
  * @throws io.cyxcloud.s3.core.S3Exception AccessDenied, NoSuchBucket
  */
-    void require(List<Need> more) {
-        var _ = resolved(bucketName(), EXPECTED_OWNER, more);
+    void require(List<RequiredPermission> additional) {
+        var _ = resolved(bucketName(), EXPECTED_OWNER, additional);
     }
 
     /**
  * Requires that the sender's identity policies do not deny the request. Used when no bucket policy applies.
  * @throws io.cyxcloud.s3.core.S3Exception AccessDenied
  */
-    void requireUndenied() {
+    void requireNotDenied() {
         String bucket = resource.bucket();
-        if (access.denies(bucket == null ? "*" : bucket, needs)) {
+        if (authorizer.denies(bucket == null ? "*" : bucket, permissions)) {
             throw S3Error.ACCESS_DENIED.failure();
         }
     }
@@ -276,12 +276,12 @@ record S3Call(
     /**
  * Replaces NoSuchKey or NoSuchVersion with AccessDenied if the sender may not list the bucket.
  */
-    S3Exception hiding(S3Exception missing, String bucket, String key) {
-        boolean tells =
+    S3Exception maskNotFound(S3Exception missing, String bucket, String key) {
+        boolean otherError =
                 missing.error() != S3Error.NO_SUCH_KEY
                         && missing.error() != S3Error.NO_SUCH_VERSION;
-        BucketRow row = tells ? null : backend.metadata().resolve(bucket).orElse(null);
-        return row == null || access.allows(row, List.of(Need.toList(key)))
+        BucketRow row = otherError ? null : backend.metadata().resolve(bucket).orElse(null);
+        return row == null || authorizer.allows(row, List.of(RequiredPermission.forListing(key)))
                 ? missing
                 : S3Error.ACCESS_DENIED.failure();
     }
@@ -292,27 +292,27 @@ record S3Call(
     BucketRow bucketRow() {
         String name = bucketName();
         ObjectNames.checkBucket(name);
-        return allowed(name, backend.metadata().bucket(name).orElse(null), EXPECTED_OWNER, needs);
+        return allowed(name, backend.metadata().bucket(name).orElse(null), EXPECTED_OWNER, permissions);
     }
 
     /**
  * Returns the cached bucket row. If that row denies access, reads the current one, because another owner may have re-created the bucket.
  */
-    private BucketRow resolved(String name, String expectedOwner, List<Need> asked) {
+    private BucketRow resolved(String name, String expectedOwner, List<RequiredPermission> required) {
         ObjectNames.checkBucket(name);
         BucketRow row = backend.metadata().resolve(name).orElse(null);
-        return row != null && isAllowed(row, expectedOwner, asked)
+        return row != null && isAllowed(row, expectedOwner, required)
                 ? row
-                : allowed(name, backend.metadata().bucket(name).orElse(null), expectedOwner, asked);
+                : allowed(name, backend.metadata().bucket(name).orElse(null), expectedOwner, required);
     }
 
     private BucketRow allowed(
-            String name, @Nullable BucketRow row, String expectedOwner, List<Need> asked) {
+            String name, @Nullable BucketRow row, String expectedOwner, List<RequiredPermission> required) {
         if (row == null) {
             throw S3Error.NO_SUCH_BUCKET.failure().with("BucketName", name);
         }
-        if (!isAllowed(row, expectedOwner, asked)) {
-            throw asked.stream().anyMatch(need -> need.action().readsHistory())
+        if (!isAllowed(row, expectedOwner, required)) {
+            throw required.stream().anyMatch(permission -> permission.action().readsHistory())
                     ? S3Error.ACCESS_DENIED.failure(
                             "Access Denied. An as-of read needs the S3 actions for current objects and for versions, and cyx:GetObjectAsOf or cyx:ListBucketAsOf.")
                     : S3Error.ACCESS_DENIED.failure();
@@ -320,9 +320,9 @@ record S3Call(
         return row;
     }
 
-    private boolean isAllowed(BucketRow row, String expectedOwner, List<Need> asked) {
+    private boolean isAllowed(BucketRow row, String expectedOwner, List<RequiredPermission> required) {
         String expected = headers().first(expectedOwner);
-        return (expected == null || expected.equals(row.owner())) && access.allows(row, asked);
+        return (expected == null || expected.equals(row.owner())) && authorizer.allows(row, required);
     }
 
     /**
@@ -342,7 +342,7 @@ record S3Call(
     /**
  * Like {@link #document}, for a request whose checksum header describes the object rather than the body.
  */
-    byte[] documentAboutChecksum(int bytesMax) throws java.io.IOException {
+    byte[] documentIgnoringChecksum(int bytesMax) throws java.io.IOException {
         return read(Upload.withoutChecksum(body, headers(), signature), bytesMax);
     }
 

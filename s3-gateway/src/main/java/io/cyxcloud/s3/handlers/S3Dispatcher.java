@@ -7,7 +7,7 @@ import io.cyxcloud.s3.core.Addressing.Resource;
 import io.cyxcloud.s3.core.Authentication;
 import io.cyxcloud.s3.core.BucketProtection;
 import io.cyxcloud.s3.core.CorsRules;
-import io.cyxcloud.s3.core.KeyLimits;
+import io.cyxcloud.s3.core.AccessKeyLimiter;
 import io.cyxcloud.s3.core.Operation;
 import io.cyxcloud.s3.core.Peer;
 import io.cyxcloud.s3.core.RequestHead;
@@ -18,7 +18,7 @@ import io.cyxcloud.s3.core.Tagging;
 import io.cyxcloud.s3.core.api.ApiRequest;
 import io.cyxcloud.s3.core.api.S3Api;
 import io.cyxcloud.s3.core.form.PostSignature;
-import io.cyxcloud.s3.core.website.WebsiteGrammar;
+import io.cyxcloud.s3.core.website.WebsiteParser;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.EnumMap;
@@ -36,7 +36,7 @@ public final class S3Dispatcher {
     /**
  * The operations that no policy can allow to anonymous senders, as in S3.
  */
-    private static final Set<Operation> SOMEBODYS =
+    private static final Set<Operation> AUTHENTICATED_ONLY =
             EnumSet.of(
                     Operation.LIST_BUCKETS,
                     Operation.CREATE_BUCKET,
@@ -47,13 +47,13 @@ public final class S3Dispatcher {
     /**
  * The operations that have no existing bucket, and POST Object, which is authorized after its form is read.
  */
-    private static final Set<Operation> UNADDRESSED =
+    private static final Set<Operation> WITHOUT_BUCKET_CHECK =
             EnumSet.of(Operation.LIST_BUCKETS, Operation.CREATE_BUCKET, Operation.POST_OBJECT);
 
     /**
  * The operations that change a bucket's access rules.
  */
-    private static final Set<Operation> ABOUT_ACCESS =
+    private static final Set<Operation> CHANGES_ACCESS =
             EnumSet.of(
                     Operation.BUCKET_POLICY,
                     Operation.PUBLIC_ACCESS_BLOCK,
@@ -65,16 +65,16 @@ public final class S3Dispatcher {
     private final Addressing addressing;
     private final Backend backend;
     private final @Nullable AccountService accounts;
-    private final Cors cors;
-    private final BucketPolicies policies;
-    private final BucketEncryption encryption;
-    private final Quotas quotas;
-    private final Websites websites;
-    private final KeyLimits limits;
+    private final CorsHandler cors;
+    private final BucketAccessCache policies;
+    private final DefaultEncryptionCache encryption;
+    private final QuotaEnforcer quotas;
+    private final WebsiteHandler websites;
+    private final AccessKeyLimiter limits;
     private final Map<Operation, OperationHandler> handlers = new EnumMap<>(Operation.class);
 
     public S3Dispatcher(Addressing addressing, Backend backend) {
-        this(addressing, backend, null, new KeyLimits(0, 0));
+        this(addressing, backend, null, new AccessKeyLimiter(0, 0));
     }
 
     /**
@@ -85,96 +85,96 @@ public final class S3Dispatcher {
             Addressing addressing,
             Backend backend,
             @Nullable AccountService accounts,
-            KeyLimits limits) {
+            AccessKeyLimiter limits) {
         this.accounts = accounts;
         this.limits = limits;
         this.signatures = new SigV4(backend.regions());
         this.addressing = addressing;
         this.backend = backend;
-        this.cors = new Cors(backend);
-        this.policies = new BucketPolicies(backend.metadata());
-        this.encryption = new BucketEncryption(backend.metadata());
-        this.quotas = new Quotas(backend.metadata(), backend.credentials());
-        this.websites = new Websites(backend, this::answer);
+        this.cors = new CorsHandler(backend);
+        this.policies = new BucketAccessCache(backend.metadata());
+        this.encryption = new DefaultEncryptionCache(backend.metadata());
+        this.quotas = new QuotaEnforcer(backend.metadata(), backend.credentials());
+        this.websites = new WebsiteHandler(backend, this::dispatch);
         for (Operation operation : Operation.values()) {
             handlers.put(operation, handler(operation));
         }
         handlers.put(
                 Operation.POST_OBJECT,
-                new PostObject(new PostSignature(backend.regions()), this::answer));
+                new PostObject(new PostSignature(backend.regions()), this::dispatch));
     }
 
     /**
  * Handles a request and returns its response. Blocks until done.
  * @param peer the client connection
- * @param notes receives facts about the request, even if it is rejected
- * @throws io.cyxcloud.s3.core.S3Exception if the request is rejected; {@link Failures#answer} maps other exceptions to S3 errors
+ * @param context receives facts about the request, even if it is rejected
+ * @throws io.cyxcloud.s3.core.S3Exception if the request is rejected; {@link S3ErrorMapper#toS3Exception} maps other exceptions to S3 errors
  */
-    public Reply answer(RequestHead head, RequestBody body, Peer peer, RequestNotes notes)
+    public Reply dispatch(RequestHead head, RequestBody body, Peer peer, RequestContext context)
             throws IOException {
         String host = head.headers().first("host");
         String site = addressing.website(host);
         if (site != null) {
-            return visited(head, site, body, peer, notes);
+            return serveWebsite(head, site, body, peer, context);
         }
         Resource resource = addressing.resolve(host, head.path());
-        notes.note(resource);
+        context.set(resource);
         if (accounts != null && resource.bucket() == null && head.method().equals("POST")) {
-            return accounts.answer(head, body, peer, notes);
+            return accounts.handle(head, body, peer, context);
         }
         if (head.method().equals("OPTIONS")) {
             return cors.preflight(head, resource);
         }
         Authentication signature =
                 signatures.authenticate(head, backend.credentials(), backend.nowMs().getAsLong());
-        Map<String, String> forPages = cors.headers(head, resource);
+        Map<String, String> corsHeaders = cors.headers(head, resource);
         try {
-            return answer(head, resource, signature, body, peer, notes).with(forPages);
+            return dispatch(head, resource, signature, body, peer, context).with(corsHeaders);
         } catch (IOException | RuntimeException e) {
-            S3Exception refused = forPages.isEmpty() ? null : Failures.answer(e);
-            if (refused == null) {
+            S3Exception rejected = corsHeaders.isEmpty() ? null : S3ErrorMapper.toS3Exception(e);
+            if (rejected == null) {
                 throw e;
             }
-            throw refused.withHeaders(merged(refused.headers(), forPages)); // error responses need CORS headers too
+            throw rejected.withHeaders(merged(rejected.headers(), corsHeaders)); // error responses need CORS headers too
         }
     }
 
-    private Reply visited(
-            RequestHead head, String bucket, RequestBody body, Peer peer, RequestNotes notes)
+    private Reply serveWebsite(
+            RequestHead head, String bucket, RequestBody body, Peer peer, RequestContext context)
             throws IOException {
         String path = head.path().replaceFirst("^/", "");
         Resource resource = new Resource(bucket, path.isEmpty() ? null : path);
-        notes.note(resource);
+        context.set(resource);
         if (head.method().equals("OPTIONS")) {
             return cors.preflight(head, resource);
         }
-        Reply page = websites.answer(head, bucket, path, body, peer, notes);
-        notes.note(resource); // report the requested path, not the index or error document
+        Reply page = websites.serve(head, bucket, path, body, peer, context);
+        context.set(resource); // report the requested path, not the index or error document
         return page.with(cors.headers(head, resource));
     }
 
-    private Reply answer(
+    private Reply dispatch(
             RequestHead sent,
             Resource resource,
             Authentication signature,
             RequestBody body,
             Peer peer,
-            RequestNotes notes)
+            RequestContext context)
             throws IOException {
         ApiRequest request = S3Api.resolve(sent, resource);
         RequestHead head = request.head();
         Operation operation = request.operation();
-        notes.note(operation);
-        notes.note(resource);
-        notes.note(signature);
-        notes.begin(limits);
+        context.set(operation);
+        context.set(resource);
+        context.set(signature);
+        context.begin(limits);
         OperationHandler handler = handlers.get(operation);
         if (handler == null) {
             throw new IllegalStateException(operation + " has no handler");
         }
         boolean staleOk = StaleOk.of(head, operation);
-        Access access =
-                new Access(policies, signature, head, peer, backend.nowMs().getAsLong(), staleOk);
+        RequestAuthorizer access =
+                new RequestAuthorizer(policies, signature, head, peer, backend.nowMs().getAsLong(), staleOk);
         S3Call call =
                 new S3Call(
                         request.api(),
@@ -184,20 +184,20 @@ public final class S3Dispatcher {
                         body,
                         staleOk ? backend.staleOk() : backend,
                         access,
-                        Needs.of(operation, head, resource.key()),
+                        RequiredPermissions.of(operation, head, resource.key()),
                         encryption,
                         quotas,
-                        notes);
-        admit(call, operation);
+                        context);
+        authorize(call, operation);
         request.api().checkHeaders(head.headers(), bodyBytesMin(request, body));
-        Reply reply = handled(call, operation, handler);
-        forgetChanged(call, operation);
+        Reply reply = invoke(call, operation, handler);
+        invalidateCaches(call, operation);
         return reply;
     }
 
     /** Chunked and HTTP/2 bodies have no Content-Length, so only a read can detect them. */
     private static long bodyBytesMin(ApiRequest request, RequestBody body) throws IOException {
-        return request.api().rejectsBody() && body.showsItsEnd()
+        return request.api().rejectsBody() && body.isSelfDelimiting()
                 ? body.read(ByteBuffer.allocate(1))
                 : body.lengthBytes();
     }
@@ -205,18 +205,18 @@ public final class S3Dispatcher {
     /**
  * Authorizes the request before its handler runs. The handlers' own bucket lookups would be too late.
  */
-    private static void admit(S3Call call, Operation operation) {
-        if (SOMEBODYS.contains(operation)) {
+    private static void authorize(S3Call call, Operation operation) {
+        if (AUTHENTICATED_ONLY.contains(operation)) {
             var _ = call.caller();
         }
-        if (UNADDRESSED.contains(operation)) {
-            call.requireUndenied();
+        if (WITHOUT_BUCKET_CHECK.contains(operation)) {
+            call.requireNotDenied();
         } else {
-            call.require(call.needs());
+            call.require(call.permissions());
         }
     }
 
-    private static Reply handled(S3Call call, Operation operation, OperationHandler handler)
+    private static Reply invoke(S3Call call, Operation operation, OperationHandler handler)
             throws IOException {
         boolean copies =
                 operation == Operation.COPY_OBJECT || operation == Operation.UPLOAD_PART_COPY;
@@ -224,27 +224,27 @@ public final class S3Dispatcher {
             return handler.handle(call);
         } catch (S3Exception e) {
             String key = call.resource().key();
-            throw copies || key == null ? e : call.hiding(e, call.bucketName(), key);
+            throw copies || key == null ? e : call.maskNotFound(e, call.bucketName(), key);
         }
     }
 
-    private void forgetChanged(S3Call call, Operation operation) {
+    private void invalidateCaches(S3Call call, Operation operation) {
         if (operation == Operation.BUCKET_CORS) {
-            cors.forget(call.bucketName());
+            cors.invalidate(call.bucketName());
         }
         if (operation == Operation.BUCKET_WEBSITE) {
-            websites.forget(call.bucketName());
+            websites.invalidate(call.bucketName());
         }
         if (operation == Operation.BUCKET_ENCRYPTION) {
-            encryption.forget(call.bucketName());
+            encryption.invalidate(call.bucketName());
         }
-        if (ABOUT_ACCESS.contains(operation)) {
-            policies.forget(call.bucketName());
+        if (CHANGES_ACCESS.contains(operation)) {
+            policies.invalidate(call.bucketName());
         }
     }
 
-    private static Map<String, String> merged(Map<String, String> some, Map<String, String> more) {
-        Map<String, String> all = new TreeMap<>(some);
+    private static Map<String, String> merged(Map<String, String> base, Map<String, String> more) {
+        Map<String, String> all = new TreeMap<>(base);
         all.putAll(more);
         return all;
     }
@@ -268,9 +268,9 @@ public final class S3Dispatcher {
             case GET_BUCKET_ACL, GET_OBJECT_ACL -> new GetAcl();
             case PUT_BUCKET_ACL, PUT_OBJECT_ACL -> new PutAcl();
             case GET_OBJECT_ATTRIBUTES -> new GetObjectAttributes();
-            case BUCKET_VERSIONING -> new BucketVersions();
+            case BUCKET_VERSIONING -> new BucketVersioningHandler();
             case BUCKET_TAGGING ->
-                    new BucketDocument(
+                    new BucketSettingHandler(
                             BucketSetting.TAGGING,
                             document ->
                                     Tagging.document(
@@ -278,20 +278,20 @@ public final class S3Dispatcher {
                             missing(S3Error.NO_SUCH_TAG_SET),
                             204);
             case BUCKET_CORS ->
-                    new BucketDocument(
+                    new BucketSettingHandler(
                             BucketSetting.CORS,
                             document -> CorsRules.parse(document).document(),
                             missing(S3Error.NO_SUCH_CORS_CONFIGURATION),
                             200);
             case BUCKET_LIFECYCLE -> new LifecycleConfiguration();
             case BUCKET_ENCRYPTION ->
-                    new BucketDocument(
+                    new BucketSettingHandler(
                             BucketSetting.ENCRYPTION,
                             BucketProtection::encryption,
                             missing(S3Error.NO_SUCH_ENCRYPTION_CONFIGURATION),
                             200);
             case PUBLIC_ACCESS_BLOCK ->
-                    new BucketDocument(
+                    new BucketSettingHandler(
                             BucketSetting.PUBLIC_ACCESS_BLOCK,
                             BucketProtection::publicAccessBlock,
                             missing(S3Error.NO_SUCH_PUBLIC_ACCESS_BLOCK),
@@ -303,9 +303,9 @@ public final class S3Dispatcher {
             case BUCKET_NOTIFICATION -> new NotificationConfiguration();
             case BUCKET_LOGGING -> new BucketLogging();
             case BUCKET_WEBSITE ->
-                    new BucketDocument(
+                    new BucketSettingHandler(
                             BucketSetting.WEBSITE,
-                            WebsiteGrammar::check,
+                            WebsiteParser::check,
                             missing(S3Error.NO_SUCH_WEBSITE_CONFIGURATION),
                             200);
             case BUCKET_INVENTORY -> new InventoryConfigurations();

@@ -29,13 +29,13 @@ final class UploadPartCopy implements OperationHandler {
         BucketId bucket = call.bucket();
         ObjectTemplate template = Parts.row(call, bucket, uploadId).template();
         StorageClass storageClass = call.inRegion(Parameters.storageClass(template.storageClass()));
-        ChecksumAlgorithm wanted = Parts.algorithm(template);
-        Set<ChecksumAlgorithm> algorithms = wanted == null ? Set.of() : Set.of(wanted);
-        CopySource source = CopyReads.source(call);
-        VersionParameter.Found found = CopyReads.find(call, source);
+        ChecksumAlgorithm algorithm = Parts.algorithm(template);
+        Set<ChecksumAlgorithm> algorithms = algorithm == null ? Set.of() : Set.of(algorithm);
+        CopySource source = CopySupport.source(call);
+        VersionParameter.Found found = CopySupport.find(call, source);
         ObjectVersion from = found.row().version();
-        Backend reading = BodyKey.ofSource(call, from).backend();
-        BodyKey key = BodyKey.ofPart(call, template);
+        Backend reading = BodyEncryption.ofSource(call, from).backend();
+        BodyEncryption key = BodyEncryption.ofPart(call, template);
         String range = call.headers().first("x-amz-copy-source-range");
         long offset = 0;
         long length = from.sizeBytes();
@@ -47,8 +47,8 @@ final class UploadPartCopy implements OperationHandler {
         if (length > Upload.LENGTH_BYTES_MAX) {
             throw S3Error.ENTITY_TOO_LARGE.failure();
         }
-        call.requireRoom(0, length);
-        Backend writing = key.writing(call, uploadId, number, template);
+        call.reserveQuota(0, length);
+        Backend writing = key.backendForWrite(call, uploadId, number, template);
         Stored stored = store(reading, writing, storageClass, algorithms, from, offset, length);
         long nowMs = call.backend().nowMs().getAsLong();
         String etag = stored.digests().md5();
@@ -57,7 +57,7 @@ final class UploadPartCopy implements OperationHandler {
                 bucket,
                 uploadId,
                 new UploadPart(number, etag, nowMs, stored.digests().checksums(), stored.stream()));
-        return CopyReads.result("CopyPartResult", etag, nowMs, stored.digests(), found, null, key);
+        return CopySupport.result("CopyPartResult", etag, nowMs, stored.digests(), found, null, key);
     }
 
     private static Stored store(

@@ -24,16 +24,16 @@ final class UploadPartHandler implements OperationHandler {
         Upload upload = call.upload();
         BucketId bucket = call.bucket();
         ObjectTemplate template = Parts.row(call, bucket, uploadId).template();
-        BodyKey key = BodyKey.ofPart(call, template);
-        Backend backend = key.writing(call, uploadId, number, template);
+        BodyEncryption key = BodyEncryption.ofPart(call, template);
+        Backend backend = key.backendForWrite(call, uploadId, number, template);
         StorageClass storageClass = call.inRegion(Parameters.storageClass(template.storageClass()));
-        ChecksumAlgorithm wanted = Parts.algorithm(template);
-        if (wanted != null) {
-            upload.compute(wanted);
+        ChecksumAlgorithm algorithm = Parts.algorithm(template);
+        if (algorithm != null) {
+            upload.compute(algorithm);
             UploadChecksums.checkAlgorithm(
                     Objects.requireNonNull(upload.algorithm()), template.checksum());
         }
-        call.requireRoom(0, upload.lengthBytes());
+        call.reserveQuota(0, upload.lengthBytes());
         StreamManifest stream =
                 ObjectBodies.storeStream(backend, storageClass, upload, upload.lengthBytes());
         Upload.Digests digests = upload.finish();
@@ -49,7 +49,7 @@ final class UploadPartHandler implements OperationHandler {
                         stream));
         Map<String, String> headers = PutObject.checksumHeaders(digests.checksums());
         headers.put("ETag", "\"" + digests.md5() + "\"");
-        headers.putAll(key.answer());
+        headers.putAll(key.responseHeaders());
         return new Reply.Empty(200, headers);
     }
 }

@@ -44,7 +44,7 @@ final class VersionParameter {
  * @throws S3Exception NoSuchKey, NoSuchVersion, or MethodNotAllowed for a delete marker
  */
     static Found find(S3Call call, BucketId bucket, String key, @Nullable VersionName version) {
-        return found(key, version, call.backend().metadata().find(bucket, key, version));
+        return toFound(key, version, call.backend().metadata().find(bucket, key, version));
     }
 
     /**
@@ -61,10 +61,10 @@ final class VersionParameter {
                     .with("Key", key)
                     .withHeaders(Map.of(ERASED_HEADER, erasedAt));
         }
-        return found(key, null, found);
+        return toFound(key, null, found);
     }
 
-    private static Found found(String key, @Nullable VersionName version, FoundVersion found) {
+    private static Found toFound(String key, @Nullable VersionName version, FoundVersion found) {
         ObjectRow row = found.row();
         if (row != null) {
             return new Found(
@@ -72,7 +72,7 @@ final class VersionParameter {
         }
         MarkerRow marker = found.marker();
         if (marker != null) {
-            throw ofMarker(key, version, marker);
+            throw deleteMarkerError(key, version, marker);
         }
         throw version == null
                 ? S3Error.NO_SUCH_KEY
@@ -111,11 +111,11 @@ final class VersionParameter {
     /**
  * Returns the version id header for a write. As in S3, it is omitted for the null version.
  */
-    static Map<String, String> ofNew(@Nullable VersionName name) {
+    static Map<String, String> headerForWrite(@Nullable VersionName name) {
         return name instanceof VersionName.NullVersion ? Map.of() : header(name);
     }
 
-    private static S3Exception ofMarker(
+    private static S3Exception deleteMarkerError(
             String key, @Nullable VersionName version, MarkerRow marker) {
         Map<String, String> headers = new TreeMap<>();
         headers.put(MARKER_HEADER, "true");

@@ -1,9 +1,9 @@
 package io.cyxcloud.s3.handlers;
 
-import io.cyxcloud.events.object.AccessList;
+import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.Retention;
-import io.cyxcloud.s3.core.LockGrammar;
+import io.cyxcloud.s3.core.LockParser;
 import io.cyxcloud.s3.core.Tagging;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -17,20 +17,20 @@ record WriteExtras(
         Map<String, String> tags,
         @Nullable Retention retention,
         boolean legalHold,
-        @Nullable AccessList acl) {
+        @Nullable Acl acl) {
     static WriteExtras of(S3Call call) {
         return new WriteExtras(
                 Tagging.ofHeader(call.headers()),
-                LockGrammar.retention(call.headers(), call.backend().nowMs().getAsLong()),
-                LockGrammar.legalHold(call.headers()),
+                LockParser.retention(call.headers(), call.backend().nowMs().getAsLong()),
+                LockParser.legalHold(call.headers()),
                 ObjectAcls.ofNew(call));
     }
 
     /**
  * Returns a copy with the tags of a copy source.
  */
-    WriteExtras withTags(Map<String, String> ofSource) {
-        return new WriteExtras(ofSource, retention, legalHold, acl);
+    WriteExtras withTags(Map<String, String> sourceTags) {
+        return new WriteExtras(sourceTags, retention, legalHold, acl);
     }
 
     ObjectVersion addTo(ObjectVersion version) {

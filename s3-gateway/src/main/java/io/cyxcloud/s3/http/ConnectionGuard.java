@@ -12,7 +12,7 @@ final class ConnectionGuard {
     private final Vertx vertx;
     private final HttpConnection connection;
     private long timer = NO_TIMER;
-    private int underWay;
+    private int inFlight;
 
     ConnectionGuard(Vertx vertx, HttpConnection connection) {
         this.vertx = vertx;
@@ -22,7 +22,7 @@ final class ConnectionGuard {
     /**
  * Closes the connection unless a request arrives within this time.
  */
-    void expect(int withinMs) {
+    void startTimer(int withinMs) {
         timer =
                 vertx.setTimer(
                         withinMs,
@@ -36,7 +36,7 @@ final class ConnectionGuard {
  * Records the start of a request.
  */
     void begin() {
-        underWay++;
+        inFlight++;
         stop();
     }
 
@@ -44,9 +44,9 @@ final class ConnectionGuard {
  * Records the end of a request. If none remains in flight, the next must arrive within this time.
  */
     void end(int nextWithinMs) {
-        underWay--;
-        if (underWay == 0) {
-            expect(nextWithinMs);
+        inFlight--;
+        if (inFlight == 0) {
+            startTimer(nextWithinMs);
         }
     }
 

@@ -24,7 +24,7 @@ final class EndpointTls {
     private final Vertx vertx;
     private final GatewayConfig.Tls files;
     private volatile EndpointCertificate current;
-    private String told = "";
+    private String lastLoggedError = "";
 
     /**
  * Loads the certificate.
@@ -60,13 +60,13 @@ final class EndpointTls {
         try {
             current = EndpointCertificate.read(vertx, files);
         } catch (IOException e) {
-            if (!told.equals(e.getMessage())) {
-                told = String.valueOf(e.getMessage());
-                LOG.error("cannot reload the TLS certificate, keeping the current one: {}", told);
+            if (!lastLoggedError.equals(e.getMessage())) {
+                lastLoggedError = String.valueOf(e.getMessage());
+                LOG.error("cannot reload the TLS certificate, keeping the current one: {}", lastLoggedError);
             }
             return;
         }
-        told = "";
+        lastLoggedError = "";
         KeyCertOptions renewed = current.options();
         ServerSSLOptions options = new ServerSSLOptions();
         options.setEnabledSecureTransportProtocols(PROTOCOLS);

@@ -13,9 +13,9 @@ import io.cyxcloud.s3.core.RequestHead;
 import io.cyxcloud.s3.core.RequestTarget;
 import io.cyxcloud.s3.core.S3Error;
 import io.cyxcloud.s3.core.S3Exception;
-import io.cyxcloud.s3.handlers.Failures;
+import io.cyxcloud.s3.handlers.S3ErrorMapper;
 import io.cyxcloud.s3.handlers.Reply;
-import io.cyxcloud.s3.handlers.RequestNotes;
+import io.cyxcloud.s3.handlers.RequestContext;
 import io.cyxcloud.s3.handlers.S3Dispatcher;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -46,40 +46,40 @@ final class HttpExchange {
     /**
  * RFC 9113's NO_ERROR: the response is complete and the rest of the request is not needed.
  */
-    private static final long RESET_UNWANTED = 0;
+    private static final long RESET_NO_ERROR = 0;
 
     /** RFC 9113's INTERNAL_ERROR. */
-    private static final long RESET_FAULT = 2;
+    private static final long RESET_INTERNAL_ERROR = 2;
 
     private final HttpServerRequest request;
     private final HttpServerResponse response;
     private final VertxRequestBody body;
     private final ServerLimits limits;
-    private final Admission.Place place;
+    private final AdmissionControl.Permit permit;
     private final String requestId;
     private final String hostId;
     private final RequestListener listener;
-    private final long beganNs = System.nanoTime();
-    private final RequestNotes notes;
+    private final long startNs = System.nanoTime();
+    private final RequestContext context;
     private @Nullable ResponseSink sink;
     private @Nullable S3Error error;
-    private boolean cutOff;
+    private boolean aborted;
     private long documentBytes;
 
     HttpExchange(
             HttpServerRequest request,
             VertxRequestBody body,
             ServerLimits limits,
-            Admission.Place place,
+            AdmissionControl.Permit permit,
             ResponseIds ids,
             RequestListener listener) {
         this.request = request;
         this.response = request.response();
         this.body = body;
         this.limits = limits;
-        this.place = place;
+        this.permit = permit;
         this.requestId = ids.requestId();
-        this.notes = new RequestNotes(requestId);
+        this.context = new RequestContext(requestId);
         this.hostId = ids.hostId();
         this.listener = listener;
     }
@@ -88,18 +88,18 @@ final class HttpExchange {
  * Handles the request to completion. Throws only RejectedExecutionException, if the server has stopped.
  */
     void run(S3Dispatcher dispatcher) {
-        listener.began(requestId);
+        listener.onStarted(requestId);
         try {
-            send(dispatcher.answer(head(request), body, peer(request), notes));
+            send(dispatcher.dispatch(head(request), body, peer(request), context));
         } catch (ClientGoneException e) {
             LOG.debug("{} {}: {}", requestId, request.method(), e.getMessage());
-            cutOff();
+            abort();
         } catch (RejectedExecutionException e) {
             throw e;
         } catch (IOException | RuntimeException | Error e) {
             fail(e);
         } finally {
-            notes.end();
+            context.end();
         }
         report();
     }
@@ -107,18 +107,18 @@ final class HttpExchange {
     /**
  * Sends an error response without processing the request. Throws like {@link #run}.
  */
-    void refuse(S3Exception answer) {
-        fail(answer);
+    void reject(S3Exception s3Error) {
+        fail(s3Error);
         report();
     }
 
     private void report() {
-        Resource resource = notes.resource();
-        Credential sender = notes.sender();
-        Operation operation = notes.operation();
-        long durationNs = System.nanoTime() - beganNs;
+        Resource resource = context.resource();
+        Credential sender = context.sender();
+        Operation operation = context.operation();
+        long durationNs = System.nanoTime() - startNs;
         Peer peer = peer(request);
-        listener.ended(
+        listener.onCompleted(
                 new AccessRecord(
                         requestId,
                         System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(durationNs),
@@ -127,10 +127,10 @@ final class HttpExchange {
                         operation == null ? "" : operation.text(),
                         resource == null ? "" : text(resource.bucket()),
                         resource == null ? "" : text(resource.key()),
-                        RequestTarget.kept(text(request.uri())),
+                        RequestTarget.sanitize(text(request.uri())),
                         response.getStatusCode(),
                         error == null ? "" : error.code(),
-                        cutOff,
+                        aborted,
                         body.readBytes(),
                         sink == null ? documentBytes : sink.writtenBytes(),
                         sender == null ? "" : sender.ownerId(),
@@ -141,7 +141,7 @@ final class HttpExchange {
     }
 
     private String userAgent() {
-        return RequestTarget.shortened(text(request.getHeader("User-Agent")), USER_AGENT_CHARS_MAX);
+        return RequestTarget.truncate(text(request.getHeader("User-Agent")), USER_AGENT_CHARS_MAX);
     }
 
     private static String text(@Nullable String value) {
@@ -151,15 +151,15 @@ final class HttpExchange {
     /**
  * Resets the stream or closes the connection, so that the client detects the truncated response.
  */
-    private void cutOff() {
-        cutOff = true;
-        var _ = isOneOfMany() ? response.reset(RESET_FAULT) : request.connection().close();
+    private void abort() {
+        aborted = true;
+        var _ = isMultiplexed() ? response.reset(RESET_INTERNAL_ERROR) : request.connection().close();
     }
 
     /**
  * Returns whether the connection may carry other requests, which must not be disturbed.
  */
-    private boolean isOneOfMany() {
+    private boolean isMultiplexed() {
         return request.version() == HttpVersion.HTTP_2;
     }
 
@@ -208,7 +208,7 @@ final class HttpExchange {
                         response,
                         content.lengthBytes(),
                         limits.bodyTimeoutMs(),
-                        place,
+                        permit,
                         () -> {
                             begin(content.status(), content.headers());
                             response.putHeader(
@@ -229,7 +229,7 @@ final class HttpExchange {
     }
 
     private void fail(Throwable failure) {
-        S3Exception known = Failures.answer(failure);
+        S3Exception known = S3ErrorMapper.toS3Exception(failure);
         if (known == null) {
             LOG.error("{} {} {} failed", requestId, request.method(), request.path(), failure);
         }
@@ -237,28 +237,28 @@ final class HttpExchange {
             if (known != null) {
                 LOG.warn("{} response aborted: {}", requestId, known.text());
             }
-            cutOff();
+            abort();
             return;
         }
-        S3Exception answer = known == null ? S3Error.INTERNAL_ERROR.failure() : known;
-        error = answer.error();
+        S3Exception s3Error = known == null ? S3Error.INTERNAL_ERROR.failure() : known;
+        error = s3Error.error();
         try {
-            answer(answer);
+            sendError(s3Error);
         } catch (IllegalStateException e) {
             LOG.debug("{} could not send the error response: {}", requestId, e.getMessage());
-            cutOff();
+            abort();
         }
     }
 
     /** Sends an error document. */
-    private void answer(S3Exception answer) {
-        int status = answer.error().status();
-        begin(status, answer.headers());
+    private void sendError(S3Exception s3Error) {
+        int status = s3Error.error().status();
+        begin(status, s3Error.headers());
         if (status == 503) {
             response.putHeader("Retry-After", "1");
         }
         boolean bodiless = request.method().name().equals("HEAD") || status == 304;
-        String document = ErrorDocument.of(answer, HttpText.decoded(path()), requestId, hostId);
+        String document = ErrorDocument.of(s3Error, HttpText.decoded(path()), requestId, hostId);
         response.putHeader("Content-Type", "application/xml");
         end(bodiless ? null : document);
     }
@@ -272,15 +272,15 @@ final class HttpExchange {
  * Ends the response. If the request body was not read, also closes the connection or resets the HTTP/2 stream.
  */
     private void end(@Nullable String document) {
-        boolean unread = body.hasMore() || body.isHeldBack();
-        if (unread && !isOneOfMany()) {
+        boolean unread = body.hasMore() || body.isAwaitingContinue();
+        if (unread && !isMultiplexed()) {
             response.putHeader("Connection", "close");
         }
         Buffer bytes = document == null ? Buffer.buffer() : Buffer.buffer(document);
         documentBytes = bytes.length();
         Future<Void> sent = document == null ? response.end() : response.end(bytes);
-        if (unread && isOneOfMany()) {
-            var _ = sent.onSuccess(_ -> response.reset(RESET_UNWANTED));
+        if (unread && isMultiplexed()) {
+            var _ = sent.onSuccess(_ -> response.reset(RESET_NO_ERROR));
         } else if (unread) {
             discard();
             var _ = request.connection().close();
@@ -288,15 +288,15 @@ final class HttpExchange {
     }
 
     private void discard() {
-        body.refuse();
-        ByteBuffer waste = ByteBuffer.allocate(ServerLimits.BODY_BUFFER_BYTES_MAX);
+        body.startDraining();
+        ByteBuffer scratch = ByteBuffer.allocate(ServerLimits.BODY_BUFFER_BYTES_MAX);
         long deadline =
                 System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ServerLimits.DISCARD_MS_MAX);
         long discarded = 0;
         try {
             while (discarded < ServerLimits.DISCARDED_BYTES_MAX
                     && System.nanoTime() - deadline < 0) {
-                int count = body.read(waste.clear());
+                int count = body.read(scratch.clear());
                 if (count < 0) {
                     return;
                 }

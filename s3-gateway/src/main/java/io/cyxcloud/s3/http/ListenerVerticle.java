@@ -36,7 +36,7 @@ final class ListenerVerticle extends VerticleBase {
             S3Dispatcher dispatcher,
             ServerLimits limits,
             ResponseIds ids,
-            Admission admission,
+            AdmissionControl admission,
             AtomicInteger connections,
             RequestListener listener) {}
 
@@ -123,7 +123,7 @@ final class ListenerVerticle extends VerticleBase {
         }
         ConnectionGuard guard = new ConnectionGuard(vertx, connection);
         guards.put(connection, guard);
-        guard.expect(shared.limits().headerTimeoutMs());
+        guard.startTimer(shared.limits().headerTimeoutMs());
         connection.closeHandler(_ -> {
             guard.stop();
             guards.remove(connection);
@@ -132,11 +132,11 @@ final class ListenerVerticle extends VerticleBase {
     }
 
     private void onRequest(HttpServerRequest request) {
-        Admission.Place place = shared.admission().enter();
-        if (place == null) {
-            refuse(request, S3Error.SLOW_DOWN.failure());
+        AdmissionControl.Permit permit = shared.admission().tryAcquire();
+        if (permit == null) {
+            reject(request, S3Error.SLOW_DOWN.failure());
         } else {
-            handle(request, place, exchange -> exchange.run(shared.dispatcher()));
+            handle(request, permit, exchange -> exchange.run(shared.dispatcher()));
         }
     }
 
@@ -145,35 +145,35 @@ final class ListenerVerticle extends VerticleBase {
         boolean tooLong =
                 cause instanceof TooLongHttpHeaderException
                         || cause instanceof TooLongHttpLineException;
-        refuse(
+        reject(
                 request,
                 tooLong
                         ? S3Error.REQUEST_HEADER_SECTION_TOO_LARGE.failure()
                         : S3Error.BAD_REQUEST.failure());
     }
 
-    private void refuse(HttpServerRequest request, S3Exception answer) {
-        handle(request, Admission.outside(), exchange -> exchange.refuse(answer));
+    private void reject(HttpServerRequest request, S3Exception error) {
+        handle(request, AdmissionControl.unlimitedPermit(), exchange -> exchange.reject(error));
     }
 
     /**
  * Runs the handler on a virtual thread. Rejections need one too, because draining the body blocks.
  */
     private void handle(
-            HttpServerRequest request, Admission.Place place, Consumer<HttpExchange> handler) {
+            HttpServerRequest request, AdmissionControl.Permit permit, Consumer<HttpExchange> handler) {
         HttpConnection connection = request.connection();
         ConnectionGuard guard = guards.get(connection);
         if (guard != null) {
             guard.begin();
         }
-        VertxRequestBody body = new VertxRequestBody(request, context, shared.limits(), place);
+        VertxRequestBody body = new VertxRequestBody(request, context, shared.limits(), permit);
         HttpExchange exchange =
                 new HttpExchange(
-                        request, body, shared.limits(), place, shared.ids(), shared.listener());
+                        request, body, shared.limits(), permit, shared.ids(), shared.listener());
         Thread.ofVirtual()
                 .name("s3-request")
                 .start(() -> {
-                    try (place) {
+                    try (permit) {
                         handler.accept(exchange);
                         context.runOnContext(_ -> onHandled(connection));
                     } catch (RejectedExecutionException e) {

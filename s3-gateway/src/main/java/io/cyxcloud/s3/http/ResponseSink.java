@@ -21,36 +21,36 @@ final class ResponseSink implements BodySink {
     private static final int PIECE_BYTES_MAX = 256 << 10;
 
     private final HttpServerResponse response;
-    private final long announcedBytes;
+    private final long declaredBytes;
     private final long timeoutNs;
-    private final Admission.Place place;
-    private final Runnable head;
+    private final AdmissionControl.Permit permit;
+    private final Runnable writeHeaders;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition sent = lock.newCondition();
     private long pendingBytes;
-    private boolean gone;
+    private boolean disconnected;
 
     // confined to the writer thread
-    private Runnable behind = () -> {};
+    private Runnable onStall = () -> {};
     private long writtenBytes;
     private boolean begun;
 
     /**
  * Creates a sink.
- * @param head sets the status and headers before the first byte is written
+ * @param writeHeaders sets the status and headers before the first byte is written
  */
     ResponseSink(
             HttpServerResponse response,
-            long announcedBytes,
+            long declaredBytes,
             int timeoutMs,
-            Admission.Place place,
-            Runnable head) {
+            AdmissionControl.Permit permit,
+            Runnable writeHeaders) {
         this.response = response;
-        this.announcedBytes = announcedBytes;
+        this.declaredBytes = declaredBytes;
         this.timeoutNs = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
-        this.place = place;
-        this.head = head;
+        this.permit = permit;
+        this.writeHeaders = writeHeaders;
     }
 
     /**
@@ -70,7 +70,7 @@ final class ResponseSink implements BodySink {
     @Override
     public void write(ByteBuf bytes) throws IOException {
         try {
-            if (bytes.readableBytes() > announcedBytes - writtenBytes) {
+            if (bytes.readableBytes() > declaredBytes - writtenBytes) {
                 throw new IOException("the response body exceeds its declared length");
             }
             begin();
@@ -83,8 +83,8 @@ final class ResponseSink implements BodySink {
     }
 
     @Override
-    public void whenBehind(Runnable next) {
-        behind = next;
+    public void onBackpressure(Runnable next) {
+        onStall = next;
     }
 
     /**
@@ -92,9 +92,9 @@ final class ResponseSink implements BodySink {
  * @throws IOException if fewer bytes were written than declared
  */
     void finish() throws IOException {
-        if (writtenBytes != announcedBytes) {
+        if (writtenBytes != declaredBytes) {
             throw new IOException(
-                    "wrote %d of %d declared bytes".formatted(writtenBytes, announcedBytes));
+                    "wrote %d of %d declared bytes".formatted(writtenBytes, declaredBytes));
         }
         begin();
         var _ = response.end();
@@ -103,7 +103,7 @@ final class ResponseSink implements BodySink {
     private void begin() {
         if (!begun) {
             begun = true;
-            head.run();
+            writeHeaders.run();
         }
     }
 
@@ -120,7 +120,7 @@ final class ResponseSink implements BodySink {
     private void writePiece(ByteBuf piece) throws IOException {
         int size = piece.readableBytes();
         try {
-            awaitRoom(size);
+            awaitCapacity(size);
             response.write(BufferInternal.buffer(piece))
                     .onComplete(written -> {
                         piece.release();
@@ -133,27 +133,27 @@ final class ResponseSink implements BodySink {
         writtenBytes += size;
     }
 
-    private void awaitRoom(int size) throws IOException {
+    private void awaitCapacity(int size) throws IOException {
         lock.lock();
         try {
-            long leftNs = timeoutNs;
+            long remainingNs = timeoutNs;
             long seen = pendingBytes;
-            while (pendingBytes >= ServerLimits.RESPONSE_BYTES_PENDING_MAX && !gone) {
-                if (leftNs <= 0) {
+            while (pendingBytes >= ServerLimits.RESPONSE_BYTES_PENDING_MAX && !disconnected) {
+                if (remainingNs <= 0) {
                     throw new ClientGoneException("the client stopped reading the response");
                 }
-                place.setWaiting(timeoutNs - leftNs >= Admission.PATIENCE_NS);
-                long step = Math.min(leftNs, Admission.PATIENCE_NS);
-                leftNs -= step - sent.awaitNanos(step);
+                permit.setWaiting(timeoutNs - remainingNs >= AdmissionControl.SLOW_CLIENT_NS);
+                long step = Math.min(remainingNs, AdmissionControl.SLOW_CLIENT_NS);
+                remainingNs -= step - sent.awaitNanos(step);
                 if (pendingBytes < seen) {
                     seen = pendingBytes;
-                    leftNs = timeoutNs;
-                } else if (timeoutNs - leftNs >= Admission.PAUSE_NS) {
-                    tellBehind();
+                    remainingNs = timeoutNs;
+                } else if (timeoutNs - remainingNs >= AdmissionControl.STALLED_CLIENT_NS) {
+                    notifyStall();
                 }
             }
-            place.setWaiting(false);
-            if (gone) {
+            permit.setWaiting(false);
+            if (disconnected) {
                 throw new ClientGoneException("the client disconnected");
             }
             pendingBytes += size;
@@ -168,10 +168,10 @@ final class ResponseSink implements BodySink {
     /**
  * Runs the callback without the lock, so that it cannot block the event loop.
  */
-    private void tellBehind() {
+    private void notifyStall() {
         lock.unlock();
         try {
-            behind.run();
+            onStall.run();
         } finally {
             lock.lock();
         }
@@ -184,7 +184,7 @@ final class ResponseSink implements BodySink {
         lock.lock();
         try {
             pendingBytes -= size;
-            gone |= failed;
+            disconnected |= failed;
             sent.signalAll();
         } finally {
             lock.unlock();

@@ -31,14 +31,14 @@ public final class S3Server implements AutoCloseable {
 
     private final Vertx vertx;
     private final ServerLimits limits;
-    private final Admission admission;
+    private final AdmissionControl admission;
     private final AtomicInteger connections;
     private final List<ListenerVerticle> listeners;
 
     private S3Server(
             Vertx vertx,
             ServerLimits limits,
-            Admission admission,
+            AdmissionControl admission,
             AtomicInteger connections,
             List<ListenerVerticle> listeners) {
         this.vertx = vertx;
@@ -66,7 +66,7 @@ public final class S3Server implements AutoCloseable {
                         new VertxOptions()
                                 .setEventLoopPoolSize(eventLoops)
                                 .setPreferNativeTransport(true));
-        Admission admission = new Admission(limits.requestsInFlightMax());
+        AdmissionControl admission = new AdmissionControl(limits.requestsInFlightMax());
         AtomicInteger connections = new AtomicInteger();
         ListenerVerticle.Shared shared =
                 new ListenerVerticle.Shared(
@@ -81,10 +81,10 @@ public final class S3Server implements AutoCloseable {
         try {
             vertx.deployVerticle(
                             () -> {
-                                ListenerVerticle one =
+                                ListenerVerticle verticle =
                                         new ListenerVerticle(address, shared, endpoint);
-                                listeners.add(one);
-                                return one;
+                                listeners.add(verticle);
+                                return verticle;
                             },
                             new DeploymentOptions().setInstances(eventLoops))
                     .toCompletionStage()
@@ -103,7 +103,7 @@ public final class S3Server implements AutoCloseable {
             throw new IllegalStateException("interrupted while starting", e);
         }
         if (endpoint != null) {
-            server.follow(endpoint);
+            server.watchCertificate(endpoint);
         }
         LOG.info("S3 on {}://{}:{}", tls == null ? "http" : "https", host, server.port());
         return server;
@@ -121,19 +121,19 @@ public final class S3Server implements AutoCloseable {
     /**
  * Polls the certificate files until the server is closed.
  */
-    private void follow(EndpointTls endpoint) {
-        AtomicBoolean looking = new AtomicBoolean();
+    private void watchCertificate(EndpointTls endpoint) {
+        AtomicBoolean polling = new AtomicBoolean();
         vertx.setPeriodic(
                 TLS_POLL_MS,
                 _ -> {
-                    if (looking.compareAndSet(false, true)) { // skip this poll if the previous one hangs in the file system
+                    if (polling.compareAndSet(false, true)) { // skip this poll if the previous one hangs in the file system
                         vertx.executeBlocking(
                                         () -> {
                                             endpoint.poll(
                                                     tls -> listeners.forEach(l -> l.renew(tls)));
                                             return null;
                                         })
-                                .onComplete(_ -> looking.set(false));
+                                .onComplete(_ -> polling.set(false));
                     }
                 });
     }

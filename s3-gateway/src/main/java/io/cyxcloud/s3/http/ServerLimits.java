@@ -36,7 +36,7 @@ public record ServerLimits(
     static final int HTTP2_STREAMS_MAX = 64;
 
     /**
- * The HTTP/2 stream window, equal to the HTTP/1.1 body buffer. The connection window covers all streams, so an unread request cannot block another. {@link Admission} limits the total number of requests.
+ * The HTTP/2 stream window, equal to the HTTP/1.1 body buffer. The connection window covers all streams, so an unread request cannot block another. {@link AdmissionControl} limits the total number of requests.
  */
     static final int HTTP2_WINDOW_BYTES = BODY_BUFFERS_MAX * BODY_BUFFER_BYTES_MAX;
 

@@ -27,7 +27,7 @@ final class VertxRequestBody implements RequestBody {
     private final HttpServerRequest request;
     private final Context context;
     private final ServerLimits limits;
-    private final Admission.Place place;
+    private final AdmissionControl.Permit permit;
     private final long lengthBytes;
     private final boolean expectsContinue;
 
@@ -53,11 +53,11 @@ final class VertxRequestBody implements RequestBody {
             HttpServerRequest request,
             Context context,
             ServerLimits limits,
-            Admission.Place place) {
+            AdmissionControl.Permit permit) {
         this.request = request;
         this.context = context;
         this.limits = limits;
-        this.place = place;
+        this.permit = permit;
         this.lengthBytes = contentLength(request);
         this.timeoutMs = limits.bodyTimeoutMs();
         // even for length 0: otherwise botocore mistakes the final response for the next request's
@@ -89,8 +89,8 @@ final class VertxRequestBody implements RequestBody {
  * Chunked encoding and HTTP/2 both mark the end of the body.
  */
     @Override
-    public boolean showsItsEnd() {
-        return lengthBytes == UNKNOWN_LENGTH && mayBeUnannounced();
+    public boolean isSelfDelimiting() {
+        return lengthBytes == UNKNOWN_LENGTH && mayBeChunked();
     }
 
     long readBytes() {
@@ -101,7 +101,7 @@ final class VertxRequestBody implements RequestBody {
  * Returns whether the client may still have body bytes to send.
  */
     boolean hasMore() {
-        boolean none = lengthBytes == 0 || (lengthBytes < 0 && !mayBeUnannounced());
+        boolean none = lengthBytes == 0 || (lengthBytes < 0 && !mayBeChunked());
         lock.lock();
         try {
             return !none && !(ended && buffers.isEmpty());
@@ -113,14 +113,14 @@ final class VertxRequestBody implements RequestBody {
     /**
  * Returns whether the client expects a 100 Continue that has not been sent.
  */
-    boolean isHeldBack() {
+    boolean isAwaitingContinue() {
         return expectsContinue && !begun;
     }
 
     /**
  * Prepares to drain the rest of the body. No 100 Continue is sent, but a client may send the body anyway, as botocore does over TLS.
  */
-    void refuse() {
+    void startDraining() {
         timeoutMs = Math.min(timeoutMs, ServerLimits.DISCARD_SILENCE_MS_MAX);
         waitedNs = 0;
         if (!begun) {
@@ -129,7 +129,7 @@ final class VertxRequestBody implements RequestBody {
         }
     }
 
-    private boolean mayBeUnannounced() {
+    private boolean mayBeChunked() {
         return request.version() == HttpVersion.HTTP_2
                 || request.headers().contains("Transfer-Encoding");
     }
@@ -142,7 +142,7 @@ final class VertxRequestBody implements RequestBody {
         try {
             ByteBuf head = awaitBuffer();
             if (head == null) {
-                place.setWaiting(false);
+                permit.setWaiting(false);
                 return -1;
             }
             count = Math.min(head.readableBytes(), into.remaining());
@@ -156,7 +156,7 @@ final class VertxRequestBody implements RequestBody {
         } finally {
             lock.unlock();
         }
-        noteProgress(count);
+        recordProgress(count);
         if (creditsOwed >= CREDITS_AT_ONCE) {
             fetch(creditsOwed);
             creditsOwed = 0;
@@ -165,7 +165,7 @@ final class VertxRequestBody implements RequestBody {
     }
 
     @Override
-    public void whenPaused(Runnable next) {
+    public void onStall(Runnable next) {
         paused = next;
     }
 
@@ -201,11 +201,11 @@ final class VertxRequestBody implements RequestBody {
                 if (waited >= timeoutNs) {
                     throw S3Error.REQUEST_TIMEOUT.failure();
                 }
-                boolean slow = waited >= Admission.PATIENCE_NS;
-                place.setWaiting(slow);
-                long step = slow ? Admission.PAUSE_NS : Admission.PATIENCE_NS - waited;
+                boolean slow = waited >= AdmissionControl.SLOW_CLIENT_NS;
+                permit.setWaiting(slow);
+                long step = slow ? AdmissionControl.STALLED_CLIENT_NS : AdmissionControl.SLOW_CLIENT_NS - waited;
                 if (changed.awaitNanos(Math.min(step, timeoutNs - waited)) <= 0 && slow) {
-                    tellPaused();
+                    notifyPaused();
                 }
             }
         } catch (InterruptedException e) {
@@ -223,7 +223,7 @@ final class VertxRequestBody implements RequestBody {
     /**
  * Runs the callback without the lock, so that it cannot block the event loop.
  */
-    private void tellPaused() {
+    private void notifyPaused() {
         lock.unlock();
         try {
             paused.run();
@@ -235,13 +235,13 @@ final class VertxRequestBody implements RequestBody {
     /**
  * Resets the wait time once the client has sent enough bytes. Only waiting counts toward the timeout.
  */
-    private void noteProgress(int count) {
+    private void recordProgress(int count) {
         readBytes += count;
         waitedBytes += count;
         if (waitedBytes >= limits.bodyProgressBytesMin()) {
             waitedBytes = 0;
             waitedNs = 0;
-            place.setWaiting(false);
+            permit.setWaiting(false);
         }
     }
 

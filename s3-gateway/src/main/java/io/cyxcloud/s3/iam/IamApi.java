@@ -13,12 +13,12 @@ import io.cyxcloud.s3.core.RequestHead;
 import io.cyxcloud.s3.core.S3Exception;
 import io.cyxcloud.s3.core.SigV4;
 import io.cyxcloud.s3.core.XmlWriter;
-import io.cyxcloud.s3.core.policy.GlobalValues;
+import io.cyxcloud.s3.core.policy.GlobalConditionValues;
 import io.cyxcloud.s3.core.policy.Requester;
 import io.cyxcloud.s3.handlers.AccountService;
-import io.cyxcloud.s3.handlers.Failures;
+import io.cyxcloud.s3.handlers.S3ErrorMapper;
 import io.cyxcloud.s3.handlers.Reply;
-import io.cyxcloud.s3.handlers.RequestNotes;
+import io.cyxcloud.s3.handlers.RequestContext;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -54,7 +54,7 @@ public final class IamApi implements AccountService {
     /**
  * Used for both services, because clients check only the error code.
  */
-    private static final String ERRORS = "https://iam.amazonaws.com/doc/2010-05-08/";
+    private static final String ERROR_NAMESPACE = "https://iam.amazonaws.com/doc/2010-05-08/";
 
     /**
  * Fits the largest document even if every character is percent-encoded.
@@ -90,23 +90,23 @@ public final class IamApi implements AccountService {
     }
 
     @Override
-    public Reply answer(RequestHead head, RequestBody body, Peer peer, RequestNotes notes)
+    public Reply handle(RequestHead head, RequestBody body, Peer peer, RequestContext context)
             throws IOException {
         try {
             byte[] form = Upload.of(body, head.headers(), UNCHECKED).readAll(FORM_BYTES_MAX);
-            return Reply.xml(answer(head, form, peer, notes));
+            return Reply.xml(handle(head, form, peer, context));
         } catch (IamException e) {
-            return refusal(e, notes);
+            return rejection(e, context);
         } catch (IOException | RuntimeException e) {
-            S3Exception known = Failures.answer(e);
+            S3Exception known = S3ErrorMapper.toS3Exception(e);
             if (known == null) {
                 throw e;
             }
-            return refusal(IamError.of(known), notes);
+            return rejection(IamError.of(known), context);
         }
     }
 
-    private String answer(RequestHead head, byte[] text, Peer peer, RequestNotes notes) {
+    private String handle(RequestHead head, byte[] text, Peer peer, RequestContext context) {
         long now = nowMs.getAsLong();
         IamForm form = new IamForm(Query.parse(new String(text, StandardCharsets.UTF_8)));
         if (WebIdentitySessions.ACTION.equals(form.first("Action"))
@@ -114,17 +114,17 @@ public final class IamApi implements AccountService {
             return document(
                     form,
                     Objects.requireNonNull(SERVICES.get(STS)),
-                    notes,
+                    context,
                     out ->
-                            WebIdentitySessions.answer(
+                            WebIdentitySessions.handle(
                                     form,
                                     directory,
-                                    new GlobalValues(head, Requester.ANONYMOUS, peer, now),
+                                    new GlobalConditionValues(head, Requester.ANONYMOUS, peer, now),
                                     now,
                                     out));
         }
         Credential caller = signatures.verifyForm(head, text, credentials, now);
-        notes.note(caller);
+        context.set(caller);
         String action = form.required("Action");
         Service service = SERVICES.get(form.required("Version"));
         if (service == null) {
@@ -139,29 +139,29 @@ public final class IamApi implements AccountService {
                         caller,
                         directory,
                         account,
-                        new GlobalValues(head, caller.requester(), peer, now),
+                        new GlobalConditionValues(head, caller.requester(), peer, now),
                         now);
-        return document(form, service, notes, out -> service.operations().answer(call, out));
+        return document(form, service, context, out -> service.operations().handle(call, out));
     }
 
     private static String document(
-            IamForm form, Service service, RequestNotes notes, Consumer<XmlWriter> result) {
+            IamForm form, Service service, RequestContext context, Consumer<XmlWriter> result) {
         String action = form.required("Action");
         XmlWriter out = XmlWriter.document(action + "Response", service.namespace());
         result.accept(out.open(action + "Result"));
-        return out.close().open("ResponseMetadata").text("RequestId", notes.requestId()).finish();
+        return out.close().open("ResponseMetadata").text("RequestId", context.requestId()).finish();
     }
 
-    private static Reply refusal(IamException refused, RequestNotes notes) {
-        IamError error = refused.error();
+    private static Reply rejection(IamException rejected, RequestContext context) {
+        IamError error = rejected.error();
         String document =
-                XmlWriter.document("ErrorResponse", ERRORS)
+                XmlWriter.document("ErrorResponse", ERROR_NAMESPACE)
                         .open("Error")
                         .text("Type", error.status() < 500 ? "Sender" : "Receiver")
                         .text("Code", error.code())
-                        .text("Message", String.valueOf(refused.getMessage()))
+                        .text("Message", String.valueOf(rejected.getMessage()))
                         .close()
-                        .text("RequestId", notes.requestId())
+                        .text("RequestId", context.requestId())
                         .finish();
         Map<String, String> headers = error.status() == 503 ? Map.of("Retry-After", "1") : Map.of();
         return new Reply.Document(error.status(), headers, document);

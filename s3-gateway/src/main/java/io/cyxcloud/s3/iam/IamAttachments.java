@@ -19,7 +19,7 @@ final class IamAttachments {
     /**
  * The entity kinds that can have policies.
  */
-    static final List<EntityKind> HOLDERS =
+    static final List<EntityKind> IDENTITY_KINDS =
             List.of(EntityKind.GROUP, EntityKind.USER, EntityKind.ROLE);
 
     private final EntityKind kind;
@@ -31,7 +31,7 @@ final class IamAttachments {
     }
 
     static void addTo(IamOperations operations) {
-        for (EntityKind kind : HOLDERS) {
+        for (EntityKind kind : IDENTITY_KINDS) {
             new IamAttachments(kind).add(operations, text(kind));
         }
     }
@@ -75,7 +75,7 @@ final class IamAttachments {
     /**
  * Returns the request's user, group or role, after checking permission and existence.
  */
-    private Entity holder(IamCall call) {
+    private Entity identity(IamCall call) {
         Entity entity = new Entity(kind, call.form().required(name));
         if (kind == EntityKind.USER) {
             var _ = call.user(entity.name());
@@ -86,7 +86,7 @@ final class IamAttachments {
     }
 
     private <T> List<T> of(IamCall call, Function<EntityRow, List<T>> policies) {
-        return call.directory().entity(holder(call)).map(policies).orElse(List.of());
+        return call.directory().entity(identity(call)).map(policies).orElse(List.of());
     }
 
     private void setInline(IamCall call, @Nullable String document) {
@@ -94,7 +94,7 @@ final class IamAttachments {
                 call.execute(
                         new SetInlinePolicy(
                                 call.commandId(),
-                                holder(call),
+                                identity(call),
                                 call.form().required("PolicyName"),
                                 document,
                                 call.nowMs()));
@@ -104,7 +104,7 @@ final class IamAttachments {
         String policy = call.form().required("PolicyName");
         InlinePolicy found =
                 of(call, EntityRow::inline).stream()
-                        .filter(one -> one.name().equals(policy))
+                        .filter(inline -> inline.name().equals(policy))
                         .findFirst()
                         .orElseThrow(() ->
                                 IamError.NO_SUCH_ENTITY.failure(
@@ -129,7 +129,7 @@ final class IamAttachments {
                 call.execute(
                         new SetAttachment(
                                 call.commandId(),
-                                holder(call),
+                                identity(call),
                                 policy.name(),
                                 attached,
                                 call.nowMs()));

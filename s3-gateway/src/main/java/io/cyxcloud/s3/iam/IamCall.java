@@ -43,7 +43,7 @@ record IamCall(
     /**
  * Authorizes an action that is allowed unless explicitly denied.
  */
-    void requireUndenied(String arn) {
+    void requireNotDenied(String arn) {
         if (!caller.root() && verdict(arn) == Verdict.DENIED) {
             throw unauthorized(arn);
         }
@@ -56,7 +56,7 @@ record IamCall(
     }
 
     private Verdict verdict(String arn) {
-        return caller.policies().judge(action().toLowerCase(Locale.ROOT), arn, values);
+        return caller.policies().evaluate(action().toLowerCase(Locale.ROOT), arn, values);
     }
 
     private String action() {
@@ -66,7 +66,7 @@ record IamCall(
     /**
  * Rejects a caller that has no Allow statement, before any lookup.
  */
-    void requireAnything() {
+    void requireAnyAllow() {
         if (!caller.root() && !caller.policies().mayAllow()) {
             require("*");
         }

@@ -3,7 +3,7 @@ package io.cyxcloud.s3.iam;
 import io.cyxcloud.events.identity.Entity;
 import io.cyxcloud.events.identity.EntityKind;
 import io.cyxcloud.events.identity.IdentityCommand;
-import io.cyxcloud.events.identity.SealedSecret;
+import io.cyxcloud.events.identity.EncryptedSecret;
 import io.cyxcloud.events.query.IdentityReply;
 import io.cyxcloud.events.state.EntityRow;
 import io.cyxcloud.events.state.UserRow;
@@ -36,7 +36,7 @@ public interface IamDirectory {
     /**
  * Encrypts a secret key for storage in the event log.
  */
-    SealedSecret seal(AccessKeyPair pair);
+    EncryptedSecret encrypt(AccessKeyPair pair);
 
     /**
  * Returns the issuer of session tokens for temporary credentials.

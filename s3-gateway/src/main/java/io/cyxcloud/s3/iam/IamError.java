@@ -67,9 +67,9 @@ enum IamError {
     /**
  * Converts an S3 error to its IAM equivalent.
  */
-    static IamException of(S3Exception refused) {
+    static IamException of(S3Exception rejected) {
         IamError error =
-                switch (refused.error()) {
+                switch (rejected.error()) {
                     case INVALID_ACCESS_KEY_ID, INVALID_TOKEN -> INVALID_CLIENT_TOKEN_ID;
                     case EXPIRED_TOKEN -> EXPIRED_TOKEN;
                     case SIGNATURE_DOES_NOT_MATCH, REQUEST_TIME_TOO_SKEWED ->
@@ -78,8 +78,8 @@ enum IamError {
                     case MALFORMED_POLICY -> MALFORMED_POLICY_DOCUMENT;
                     case SERVICE_UNAVAILABLE, SLOW_DOWN -> SERVICE_UNAVAILABLE;
                     case AUTHORIZATION_HEADER_MALFORMED -> INCOMPLETE_SIGNATURE;
-                    default -> refused.error().status() < 500 ? VALIDATION_ERROR : SERVICE_FAILURE;
+                    default -> rejected.error().status() < 500 ? VALIDATION_ERROR : SERVICE_FAILURE;
                 };
-        return error.failure(refused.text());
+        return error.failure(rejected.text());
     }
 }

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * The form parameters of an IAM or STS request.
  */
 record IamForm(Query parameters) {
-    private static final Set<String> ALWAYS = Set.of("Action", "Version");
-    private static final int ITEMS_USUAL = 100;
+    private static final Set<String> COMMON_PARAMETERS = Set.of("Action", "Version");
+    private static final int ITEMS_DEFAULT = 100;
     private static final int ITEMS_MAX = 1_000;
 
     /**
@@ -43,7 +43,7 @@ record IamForm(Query parameters) {
     void requireKnown(Set<String> names) {
         for (Query.Parameter parameter : parameters.parameters()) {
             String name = parameter.name();
-            if (!ALWAYS.contains(name) && !names.contains(name)) {
+            if (!COMMON_PARAMETERS.contains(name) && !names.contains(name)) {
                 throw IamError.INVALID_INPUT.failure("Parameter " + name + " is not supported.");
             }
             if (name.equals("Path") && !parameter.value().equals("/")) {
@@ -64,7 +64,7 @@ record IamForm(Query parameters) {
         String marker = parameters.first("Marker");
         String after = marker == null ? "" : ContinuationToken.decode(marker);
         int max = itemsMax();
-        List<T> rest = all.stream().filter(one -> name.apply(one).compareTo(after) > 0).toList();
+        List<T> rest = all.stream().filter(item -> name.apply(item).compareTo(after) > 0).toList();
         return rest.size() <= max
                 ? new Page<>(rest, null)
                 : new Page<>(
@@ -75,7 +75,7 @@ record IamForm(Query parameters) {
     private int itemsMax() {
         String text = parameters.first("MaxItems");
         if (text == null) {
-            return ITEMS_USUAL;
+            return ITEMS_DEFAULT;
         }
         if (!text.matches("[0-9]{1,4}")
                 || Integer.parseInt(text) < 1

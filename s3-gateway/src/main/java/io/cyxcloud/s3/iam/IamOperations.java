@@ -12,21 +12,21 @@ final class IamOperations {
     /**
  * Handles one action.
  */
-    interface Work {
+    interface ActionHandler {
         /**
  * Executes the action and writes its result. Throws {@link IamException} if the request is rejected.
  */
-        void answer(IamCall call, XmlWriter result);
+        void handle(IamCall call, XmlWriter result);
     }
 
-    private record Operation(Set<String> parameters, Work work) {}
+    private record Operation(Set<String> parameters, ActionHandler handler) {}
 
     private final Map<String, Operation> operations = new HashMap<>();
 
-    private final boolean forAnybody;
+    private final boolean allowedByDefault;
 
-    private IamOperations(boolean forAnybody) {
-        this.forAnybody = forAnybody;
+    private IamOperations(boolean allowedByDefault) {
+        this.allowedByDefault = allowedByDefault;
     }
 
     /**
@@ -55,15 +55,15 @@ final class IamOperations {
  * Registers an action.
  * @param parameters the supported parameters; others are rejected
  */
-    void add(String action, Work work, String... parameters) {
-        operations.put(action, new Operation(Set.of(parameters), work));
+    void add(String action, ActionHandler handler, String... parameters) {
+        operations.put(action, new Operation(Set.of(parameters), handler));
     }
 
     /**
  * Executes the request's action.
  * @throws IamException if the request is rejected; InvalidAction for an unknown action
  */
-    void answer(IamCall call, XmlWriter result) {
+    void handle(IamCall call, XmlWriter result) {
         String action = call.form().required("Action");
         Operation operation = operations.get(action);
         if (operation == null) {
@@ -71,9 +71,9 @@ final class IamOperations {
                     "Could not find operation %s for this version.".formatted(action));
         }
         call.form().requireKnown(operation.parameters());
-        if (!forAnybody) {
-            call.requireAnything();
+        if (!allowedByDefault) {
+            call.requireAnyAllow();
         }
-        operation.work().answer(call, result);
+        operation.handler().handle(call, result);
     }
 }

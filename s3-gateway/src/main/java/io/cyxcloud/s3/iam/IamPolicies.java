@@ -48,7 +48,7 @@ final class IamPolicies {
         operations.add(
                 "ListPolicyVersions", IamPolicies::listVersions, "PolicyArn", "Marker", "MaxItems");
         operations.add(
-                "ListEntitiesForPolicy", IamPolicies::listHolders, "PolicyArn", "EntityFilter");
+                "ListEntitiesForPolicy", IamPolicies::listEntities, "PolicyArn", "EntityFilter");
     }
 
     /**
@@ -82,24 +82,24 @@ final class IamPolicies {
 
     private static void get(IamCall call, XmlWriter out) {
         EntityRow policy = call.entity(call.policy());
-        write(call, out, "Policy", policy, holders(call, policy.entity()).size());
+        write(call, out, "Policy", policy, attachedIdentities(call, policy.entity()).size());
     }
 
     private static void list(IamCall call, XmlWriter out) {
         call.require(call.arn(Entity.policy("")));
-        boolean ofAws = "AWS".equals(call.form().first("Scope")); // there are no AWS managed policies
+        boolean awsScope = "AWS".equals(call.form().first("Scope")); // there are no AWS managed policies
         boolean onlyAttached = "true".equals(call.form().first("OnlyAttached"));
-        List<EntityRow> holders = holders(call);
+        List<EntityRow> attachedIdentities = attachedIdentities(call);
         List<EntityRow> policies =
                 call.directory().entities(EntityKind.POLICY).stream()
-                        .filter(policy -> !ofAws)
-                        .filter(policy -> !onlyAttached || count(holders, policy) > 0)
+                        .filter(policy -> !awsScope)
+                        .filter(policy -> !onlyAttached || count(attachedIdentities, policy) > 0)
                         .toList();
         IamXml.page(
                 out,
                 "Policies",
                 call.form().page(policies, policy -> policy.entity().name()),
-                (xml, policy) -> write(call, xml, "member", policy, count(holders, policy)));
+                (xml, policy) -> write(call, xml, "member", policy, count(attachedIdentities, policy)));
     }
 
     private static void delete(IamCall call, XmlWriter out) {
@@ -142,42 +142,42 @@ final class IamPolicies {
                 (xml, row) -> writeVersion(xml, "member", row, false));
     }
 
-    private static void listHolders(IamCall call, XmlWriter out) {
+    private static void listEntities(IamCall call, XmlWriter out) {
         EntityRow policy = call.entity(call.policy());
         String filter = call.form().first("EntityFilter");
-        List<EntityRow> holders = holders(call, policy.entity());
-        for (EntityKind kind : IamAttachments.HOLDERS) {
+        List<EntityRow> attachedIdentities = attachedIdentities(call, policy.entity());
+        for (EntityKind kind : IamAttachments.IDENTITY_KINDS) {
             String name = IamAttachments.text(kind);
             out.open("Policy" + name + "s");
-            holders.stream()
-                    .filter(holder -> holder.entity().kind() == kind)
-                    .filter(holder -> filter == null || filter.equals(name))
-                    .forEach(holder ->
+            attachedIdentities.stream()
+                    .filter(identity -> identity.entity().kind() == kind)
+                    .filter(identity -> filter == null || filter.equals(name))
+                    .forEach(identity ->
                             out.open("member")
-                                    .text(name + "Name", holder.entity().name())
-                                    .text(name + "Id", holder.id())
+                                    .text(name + "Name", identity.entity().name())
+                                    .text(name + "Id", identity.id())
                                     .close());
             out.close();
         }
         out.text("IsTruncated", false);
     }
 
-    private static List<EntityRow> holders(IamCall call) {
-        return IamAttachments.HOLDERS.stream()
+    private static List<EntityRow> attachedIdentities(IamCall call) {
+        return IamAttachments.IDENTITY_KINDS.stream()
                 .flatMap(kind -> call.directory().entities(kind).stream())
                 .toList();
     }
 
-    private static List<EntityRow> holders(IamCall call, Entity policy) {
-        return holders(call).stream()
-                .filter(holder -> holder.attached().contains(policy.name()))
+    private static List<EntityRow> attachedIdentities(IamCall call, Entity policy) {
+        return attachedIdentities(call).stream()
+                .filter(identity -> identity.attached().contains(policy.name()))
                 .toList();
     }
 
-    private static int count(List<EntityRow> holders, EntityRow policy) {
+    private static int count(List<EntityRow> attachedIdentities, EntityRow policy) {
         return (int)
-                holders.stream()
-                        .filter(holder -> holder.attached().contains(policy.entity().name()))
+                attachedIdentities.stream()
+                        .filter(identity -> identity.attached().contains(policy.entity().name()))
                         .count();
     }
 

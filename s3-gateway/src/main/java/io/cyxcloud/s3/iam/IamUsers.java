@@ -70,14 +70,14 @@ final class IamUsers {
 
     private static void createKey(IamCall call, XmlWriter out) {
         UserRow user = call.userOrCaller();
-        AccessKeyPair pair = AccessKeyPair.draw();
+        AccessKeyPair pair = AccessKeyPair.generate();
         var _ =
                 call.execute(
                         new CreateAccessKey(
                                 call.commandId(),
                                 user.name(),
                                 pair.accessKey(),
-                                call.directory().seal(pair),
+                                call.directory().encrypt(pair),
                                 call.nowMs()));
         out.open("AccessKey")
                 .text("UserName", user.name())

@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class OidcIssuer {
     private static final String DISCOVERY = "/.well-known/openid-configuration";
-    private static final int ANSWER_BYTES_MAX = 256 << 10;
+    private static final int RESPONSE_BYTES_MAX = 256 << 10;
     private static final int CONNECT_MS = 3_000;
     private static final int READ_MS = 5_000;
 
     /**
  * The minimum interval between key refreshes, and the backoff after a failed discovery.
  */
-    private static final long PAUSE_MS = 5_000;
+    private static final long BACKOFF_MS = 5_000;
 
     private static final int SKEW_S_MAX = 60;
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -37,7 +37,7 @@ final class OidcIssuer {
     private final List<String> audiences;
     private final Get http = new Get();
     private @Nullable JwtConsumer consumer; // guarded by this
-    private long silentUntilNs = System.nanoTime(); // guarded by this
+    private long retryAtNs = System.nanoTime(); // guarded by this
 
     /**
  * Creates an issuer without contacting it.
@@ -49,7 +49,7 @@ final class OidcIssuer {
         http.setConnectTimeout(CONNECT_MS);
         http.setReadTimeout(READ_MS);
         http.setRetries(0);
-        http.setResponseBodySizeLimit(ANSWER_BYTES_MAX);
+        http.setResponseBodySizeLimit(RESPONSE_BYTES_MAX);
     }
 
     List<String> audiences() {
@@ -65,36 +65,36 @@ final class OidcIssuer {
     }
 
     private synchronized JwtConsumer consumer() throws IOException {
-        JwtConsumer known = consumer;
-        if (known == null) {
-            if (silentUntilNs - System.nanoTime() > 0) {
+        JwtConsumer current = consumer;
+        if (current == null) {
+            if (retryAtNs - System.nanoTime() > 0) {
                 throw new IOException("discovery for " + url + " failed recently; try again in a few seconds");
             }
             try {
-                known = consumer(keysAddress());
+                current = consumer(jwksUri());
             } catch (IOException e) {
-                silentUntilNs = System.nanoTime() + PAUSE_MS * 1_000_000;
+                retryAtNs = System.nanoTime() + BACKOFF_MS * 1_000_000;
                 throw e;
             }
-            consumer = known;
+            consumer = current;
         }
-        return known;
+        return current;
     }
 
-    private String keysAddress() throws IOException {
+    private String jwksUri() throws IOException {
         String base = url.endsWith("/") ? url.substring(0, url.length() - 1) : url;
         JsonNode found = JSON.readTree(http.get(base + DISCOVERY).getBody());
         String keys = found.path("jwks_uri").asText();
-        if (!found.path("issuer").asText().equals(url) || !WebIdentities.isSafe(keys)) {
+        if (!found.path("issuer").asText().equals(url) || !WebIdentities.isSecure(keys)) {
             throw new IOException(base + DISCOVERY + " does not name the issuer " + url + " and a secure jwks_uri");
         }
         return keys;
     }
 
-    private JwtConsumer consumer(String keysAddress) {
-        HttpsJwks keys = new HttpsJwks(keysAddress);
+    private JwtConsumer consumer(String jwksUri) {
+        HttpsJwks keys = new HttpsJwks(jwksUri);
         keys.setSimpleHttpGet(http);
-        keys.setRefreshReprieveThreshold(PAUSE_MS);
+        keys.setRefreshReprieveThreshold(BACKOFF_MS);
         return new JwtConsumerBuilder()
                 .setVerificationKeyResolver(new HttpsJwksVerificationKeyResolver(keys))
                 .setJwsAlgorithmConstraints(

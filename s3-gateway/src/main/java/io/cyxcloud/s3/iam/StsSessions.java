@@ -20,7 +20,7 @@ final class StsSessions {
  */
     static final int ROLE_SECONDS_MAX = 43_200;
 
-    private static final int ROLE_SECONDS_USUAL = 3_600;
+    private static final int ROLE_SECONDS_DEFAULT = 3_600;
     private static final int USER_SECONDS_MAX = 129_600;
     private static final int SECONDS_MIN = 900;
     static final long MS_PER_S = 1_000;
@@ -28,11 +28,11 @@ final class StsSessions {
     private StsSessions() {}
 
     static void addTo(IamOperations operations) {
-        operations.add("GetCallerIdentity", StsSessions::identity);
-        operations.add("GetSessionToken", StsSessions::ofUser, "DurationSeconds");
+        operations.add("GetCallerIdentity", StsSessions::getCallerIdentity);
+        operations.add("GetSessionToken", StsSessions::getSessionToken, "DurationSeconds");
         operations.add(
                 "AssumeRole",
-                StsSessions::ofRole,
+                StsSessions::assumeRole,
                 "RoleArn",
                 "RoleSessionName",
                 "DurationSeconds",
@@ -40,21 +40,21 @@ final class StsSessions {
                 "ExternalId");
     }
 
-    private static void identity(IamCall call, XmlWriter out) {
+    private static void getCallerIdentity(IamCall call, XmlWriter out) {
         Credential caller = call.caller();
         out.text("Arn", caller.arn())
                 .text("UserId", caller.ownerId())
                 .text("Account", caller.ownerId());
     }
 
-    private static void ofUser(IamCall call, XmlWriter out) {
+    private static void getSessionToken(IamCall call, XmlWriter out) {
         Credential caller = call.caller();
-        Session before = caller.session();
-        if (before != null) {
+        Session callerSession = caller.session();
+        if (callerSession != null) {
             throw IamError.ACCESS_DENIED.failure(
                     "Cannot call GetSessionToken with session credentials");
         }
-        call.requireUndenied("*");
+        call.requireNotDenied("*");
         int seconds = seconds(call.form(), ROLE_SECONDS_MAX, USER_SECONDS_MAX);
         write(
                 call.directory(),
@@ -65,27 +65,27 @@ final class StsSessions {
                 "");
     }
 
-    private static void ofRole(IamCall call, XmlWriter out) {
-        AskedRole asked = AskedRole.of(call.form());
-        call.requireUndenied(asked.arn());
+    private static void assumeRole(IamCall call, XmlWriter out) {
+        AssumeRoleRequest request = AssumeRoleRequest.of(call.form());
+        call.requireNotDenied(request.arn());
         Credential caller = call.caller();
         EntityRow role =
-                asked.find(call.directory())
+                request.find(call.directory())
                         .filter(row -> caller.root() || trusts(row, call))
-                        .orElseThrow(() -> call.unauthorized(asked.arn()));
-        Session before = caller.session();
-        int secondsMax = before == null ? ROLE_SECONDS_MAX : ROLE_SECONDS_USUAL; // AWS's limit for role chaining
+                        .orElseThrow(() -> call.unauthorized(request.arn()));
+        Session callerSession = caller.session();
+        int secondsMax = callerSession == null ? ROLE_SECONDS_MAX : ROLE_SECONDS_DEFAULT; // AWS's limit for role chaining
         write(
                 call.directory(),
                 out,
                 role.id(),
                 new Session(
                         role.entity().name(),
-                        asked.session(),
-                        before == null ? caller.accessKey() : before.sourceKey()),
+                        request.session(),
+                        callerSession == null ? caller.accessKey() : callerSession.sourceKey()),
                 call.nowMs() + roleSeconds(call.form(), secondsMax) * MS_PER_S,
-                asked.policy());
-        asked.write(out);
+                request.policy());
+        request.write(out);
     }
 
     private static boolean trusts(EntityRow role, IamCall call) {
@@ -105,11 +105,11 @@ final class StsSessions {
             Session session,
             long expiresMs,
             String policy) {
-        AccessKeyPair pair = AccessKeyPair.draw();
+        AccessKeyPair pair = AccessKeyPair.generate();
         String token =
                 directory
                         .sessions()
-                        .seal(
+                        .encrypt(
                                 pair.accessKey(),
                                 new SessionToken(
                                         pair.secret(), ownerId, session, expiresMs, policy));
@@ -125,13 +125,13 @@ final class StsSessions {
  * Returns the requested duration of a role session.
  */
     static int roleSeconds(IamForm form, int max) {
-        return seconds(form, ROLE_SECONDS_USUAL, max);
+        return seconds(form, ROLE_SECONDS_DEFAULT, max);
     }
 
-    private static int seconds(IamForm form, int usual, int max) {
+    private static int seconds(IamForm form, int defaultSeconds, int max) {
         String text = form.first("DurationSeconds");
         if (text == null) {
-            return usual;
+            return defaultSeconds;
         }
         int seconds = text.matches("[0-9]{1,6}") ? Integer.parseInt(text) : 0;
         if (seconds < SECONDS_MIN || seconds > max) {

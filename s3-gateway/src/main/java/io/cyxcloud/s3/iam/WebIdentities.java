@@ -21,7 +21,7 @@ public final class WebIdentities {
     /**
  * Parses a token without verifying it, only to find its issuer.
  */
-    private static final JwtConsumer READER =
+    private static final JwtConsumer UNVERIFIED_PARSER =
             new JwtConsumerBuilder()
                     .setSkipAllValidators()
                     .setDisableRequireSignature()
@@ -36,7 +36,7 @@ public final class WebIdentities {
  */
     public WebIdentities(Map<String, List<String>> audiences) {
         audiences.forEach((url, names) -> {
-            if (!isSafe(url) || names.isEmpty()) {
+            if (!isSecure(url) || names.isEmpty()) {
                 throw new IllegalArgumentException(
                         "issuer %s: expected an https URL and at least one audience".formatted(url));
             }
@@ -47,7 +47,7 @@ public final class WebIdentities {
     /**
  * Returns whether the URL is safe from interception: it uses TLS or a loopback address.
  */
-    static boolean isSafe(String url) {
+    static boolean isSecure(String url) {
         try {
             URI uri = URI.create(url);
             return uri.getHost() != null
@@ -65,7 +65,7 @@ public final class WebIdentities {
  */
     WebIdentity verify(String token) {
         try {
-            String url = String.valueOf(READER.processToClaims(token).getIssuer());
+            String url = String.valueOf(UNVERIFIED_PARSER.processToClaims(token).getIssuer());
             OidcIssuer issuer = issuers.get(url);
             if (issuer == null) {
                 throw IamError.INVALID_IDENTITY_TOKEN.failure(
@@ -82,7 +82,7 @@ public final class WebIdentities {
                     claims.getSubject(),
                     audience);
         } catch (InvalidJwtException e) {
-            throw refusal(e);
+            throw rejection(e);
         } catch (MalformedClaimException e) {
             throw IamError.INVALID_IDENTITY_TOKEN.failure(String.valueOf(e.getMessage()));
         } catch (IOException e) {
@@ -90,7 +90,7 @@ public final class WebIdentities {
         }
     }
 
-    private static IamException refusal(InvalidJwtException e) {
+    private static IamException rejection(InvalidJwtException e) {
         if (e.hasExpired()) {
             return IamError.EXPIRED_IDENTITY_TOKEN.failure("Token expired");
         }

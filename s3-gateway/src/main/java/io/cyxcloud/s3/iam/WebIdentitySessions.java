@@ -24,18 +24,18 @@ final class WebIdentitySessions {
  * @param values the request's global condition key values
  * @param nowMs the current time in Unix ms
  */
-    static void answer(
+    static void handle(
             IamForm form,
             IamDirectory directory,
             ConditionValues values,
             long nowMs,
             XmlWriter out) {
         form.requireKnown(PARAMETERS);
-        AskedRole asked = AskedRole.of(form);
+        AssumeRoleRequest request = AssumeRoleRequest.of(form);
         int seconds = StsSessions.roleSeconds(form, StsSessions.ROLE_SECONDS_MAX);
         WebIdentity identity = directory.webIdentities().verify(form.required("WebIdentityToken"));
         EntityRow role =
-                asked.find(directory)
+                request.find(directory)
                         .filter(row -> trusts(row, identity, values))
                         .orElseThrow(() ->
                                 IamError.ACCESS_DENIED.failure(
@@ -44,10 +44,10 @@ final class WebIdentitySessions {
                 directory,
                 out,
                 role.id(),
-                new Session(role.entity().name(), asked.session(), ""),
+                new Session(role.entity().name(), request.session(), ""),
                 nowMs + seconds * StsSessions.MS_PER_S,
-                asked.policy());
-        asked.write(out);
+                request.policy());
+        request.write(out);
         out.text("Provider", identity.provider())
                 .text("Audience", identity.audience())
                 .text("SubjectFromWebIdentityToken", identity.subject());

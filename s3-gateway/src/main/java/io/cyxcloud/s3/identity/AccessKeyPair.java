@@ -14,7 +14,7 @@ public record AccessKeyPair(String accessKey, String secret) {
     private static final String MIXED =
             "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 
-    public static AccessKeyPair draw() {
+    public static AccessKeyPair generate() {
         SecureRandom random = new SecureRandom();
         return new AccessKeyPair(
                 text(random, UPPER, ACCESS_KEY_CHARS), text(random, MIXED, SECRET_CHARS));

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class IdentityFollower implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(IdentityFollower.class);
-    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
     private static final Duration STOP_MAX = Duration.ofSeconds(5);
 
     private final KafkaAccess kafka;
@@ -75,7 +75,7 @@ public final class IdentityFollower implements AutoCloseable {
                     LOG.error("cannot read users; only the root key is accepted: {}", e, e);
                 }
             } finally {
-                credentials.know(null); // keys may be disabled while nothing is reading the topic
+                credentials.setUsers(null); // keys may be disabled while nothing is reading the topic
             }
             pause();
         }
@@ -91,13 +91,13 @@ public final class IdentityFollower implements AutoCloseable {
                     return;
                 }
             }
-            if (!reading.isThere()) {
+            if (!reading.topicExists()) {
                 throw new IllegalStateException(
                         "there is no topic " + Topics.IDENTITY_EVENTS.name() + "; run 'cyxcloud topics create'");
             }
             AccessKeys users = new AccessKeys();
             reading.drain((_, _, event) -> users.apply(event));
-            credentials.know(users);
+            credentials.setUsers(users);
             reading.run((_, _, event) -> users.apply(event));
         } finally {
             synchronized (this) {
@@ -113,7 +113,7 @@ public final class IdentityFollower implements AutoCloseable {
 
     private void pause() {
         try {
-            var _ = closed.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = closed.await(RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             closed.countDown();

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.cyxcloud.events.codec.AvroCodec;
 import io.cyxcloud.events.codec.UnreadableRecordException;
-import io.cyxcloud.events.identity.SealedSecret;
+import io.cyxcloud.events.identity.EncryptedSecret;
 import io.cyxcloud.ingest.IngestException;
-import io.cyxcloud.ingest.seal.SecretSealer;
+import io.cyxcloud.ingest.seal.SecretCipher;
 import io.cyxcloud.s3.core.S3Error;
 import java.util.Base64;
 
@@ -14,7 +14,7 @@ import java.util.Base64;
  * Encrypts session tokens in the same way as secrets in the event log, binding each to its access key. Thread-safe.
  */
 public final class SessionTokens {
-    private static final AvroCodec<SealedSecret> SEALED = AvroCodec.ofEvents(SealedSecret.class);
+    private static final AvroCodec<EncryptedSecret> CODEC = AvroCodec.forEvents(EncryptedSecret.class);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /**
@@ -22,34 +22,34 @@ public final class SessionTokens {
  */
     private static final String SUBJECT = "session ";
 
-    private final SecretSealer secrets;
+    private final SecretCipher secrets;
 
-    public SessionTokens(SecretSealer secrets) {
+    public SessionTokens(SecretCipher secrets) {
         this.secrets = secrets;
     }
 
     /**
  * Returns the encrypted token in the form that clients send.
  */
-    public String seal(String accessKey, SessionToken token) {
+    public String encrypt(String accessKey, SessionToken token) {
         try {
             String text = JSON.writeValueAsString(token);
             return Base64.getUrlEncoder()
                     .withoutPadding()
-                    .encodeToString(SEALED.encode(secrets.seal(SUBJECT + accessKey, text)));
+                    .encodeToString(CODEC.encode(secrets.encrypt(SUBJECT + accessKey, text)));
         } catch (JsonProcessingException e) {
             throw new IllegalStateException(e); // unreachable: the token holds only strings and numbers
         }
     }
 
     /**
- * Decrypts a token that {@link #seal} produced for this access key.
+ * Decrypts a token that {@link #encrypt} produced for this access key.
  * @throws io.cyxcloud.s3.core.S3Exception InvalidToken
  */
-    public SessionToken open(String accessKey, String token) {
+    public SessionToken decrypt(String accessKey, String token) {
         try {
-            SealedSecret sealed = SEALED.decode(Base64.getUrlDecoder().decode(token));
-            return JSON.readValue(secrets.open(SUBJECT + accessKey, sealed), SessionToken.class);
+            EncryptedSecret encrypted = CODEC.decode(Base64.getUrlDecoder().decode(token));
+            return JSON.readValue(secrets.decrypt(SUBJECT + accessKey, encrypted), SessionToken.class);
         } catch (IllegalArgumentException
                 | UnreadableRecordException
                 | IngestException

@@ -1,7 +1,7 @@
 package io.cyxcloud.s3.identity;
 
 import io.cyxcloud.events.value.Quota;
-import io.cyxcloud.ingest.seal.SecretSealer;
+import io.cyxcloud.ingest.seal.SecretCipher;
 import io.cyxcloud.s3.core.AccessKeys;
 import io.cyxcloud.s3.core.Credential;
 import io.cyxcloud.s3.core.Credentials;
@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UserCredentials implements Credentials {
     private final Credential root;
-    private final SecretSealer secrets;
+    private final SecretCipher secrets;
     private final SessionTokens tokens;
     private volatile @Nullable AccessKeys users;
 
-    public UserCredentials(Credential root, SecretSealer secrets) {
+    public UserCredentials(Credential root, SecretCipher secrets) {
         this.root = root;
         this.secrets = secrets;
         this.tokens = new SessionTokens(secrets);
@@ -31,7 +31,7 @@ public final class UserCredentials implements Credentials {
  * Publishes the users.
  * @param known the live fold of identity events, or null if it is unavailable
  */
-    public void know(@Nullable AccessKeys known) {
+    public void setUsers(@Nullable AccessKeys known) {
         users = known;
     }
 
@@ -49,7 +49,7 @@ public final class UserCredentials implements Credentials {
                 .map(key ->
                         Credential.user(
                                         accessKey,
-                                        secrets.open(accessKey, key.secret()),
+                                        secrets.decrypt(accessKey, key.secret()),
                                         key.ownerId(),
                                         key.userName(),
                                         owner(key.ownerId()).displayName())
@@ -61,7 +61,7 @@ public final class UserCredentials implements Credentials {
  */
     @Override
     public Credential temporary(String accessKey, String token, long nowMs) {
-        SessionToken known = tokens.open(accessKey, token);
+        SessionToken known = tokens.decrypt(accessKey, token);
         if (nowMs >= known.expiresMs()) {
             throw S3Error.EXPIRED_TOKEN.failure();
         }
@@ -89,7 +89,7 @@ public final class UserCredentials implements Credentials {
                 session,
                 known.policy().isEmpty()
                         ? policies
-                        : policies.within(known.policy(), known.ownerId()));
+                        : policies.withSessionPolicy(known.policy(), known.ownerId()));
     }
 
     @Override

@@ -2,15 +2,15 @@ package io.cyxcloud.s3.inventory;
 
 import io.cyxcloud.events.bucket.BucketEvent;
 import io.cyxcloud.events.codec.RecordDecoder;
-import io.cyxcloud.events.log.FaultPauses;
+import io.cyxcloud.events.log.RestartBackoff;
 import io.cyxcloud.events.log.GroupConsumer;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.placement.client.OutOfHistoryException;
 import io.cyxcloud.s3.core.S3Exception;
-import io.cyxcloud.s3.core.inventory.WantedInventories;
-import io.cyxcloud.s3.core.inventory.WantedInventories.Due;
-import io.cyxcloud.s3.handlers.InventoryObjects;
+import io.cyxcloud.s3.core.inventory.InventorySchedule;
+import io.cyxcloud.s3.core.inventory.InventorySchedule.DueReport;
+import io.cyxcloud.s3.handlers.InventoryWriter;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,34 +35,34 @@ public final class InventoryDelivery implements AutoCloseable {
     private static final Duration POLL_MAX = Duration.ofMillis(500);
     private static final Duration STOP_MAX = Duration.ofSeconds(10);
 
-    private record UnderWay(Due due, Future<Boolean> ended) {}
+    private record RunningReport(DueReport due, Future<Boolean> finished) {}
 
     private final KafkaAccess kafka;
-    private final InventoryObjects objects;
+    private final InventoryWriter writer;
     private final RecordDecoder<BucketEvent> decoder = RecordDecoder.lenient(Topics.BUCKET_EVENTS);
-    private final FaultPauses pauses = new FaultPauses("inventory delivery");
-    private final ExecutorService making = Executors.newVirtualThreadPerTaskExecutor();
+    private final RestartBackoff backoff = new RestartBackoff("inventory delivery");
+    private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
     private final Thread thread;
     private volatile boolean closing;
 
     // confined to the polling thread
-    private WantedInventories wanted = new WantedInventories();
-    private @Nullable UnderWay underWay;
+    private InventorySchedule schedule = new InventorySchedule();
+    private @Nullable RunningReport running;
 
     /**
  * Starts the polling thread.
  */
-    public InventoryDelivery(KafkaAccess kafka, InventoryObjects objects) {
+    public InventoryDelivery(KafkaAccess kafka, InventoryWriter writer) {
         this.kafka = kafka;
-        this.objects = objects;
+        this.writer = writer;
         this.thread = Thread.ofPlatform().daemon().name("inventories").start(this::run);
     }
 
     @Override
     public void close() {
         closing = true;
-        pauses.close();
-        making.shutdownNow();
+        backoff.close();
+        executor.shutdownNow();
         try {
             if (!thread.join(STOP_MAX)) {
                 LOG.warn("inventory delivery did not stop within the shutdown timeout");
@@ -74,13 +74,13 @@ public final class InventoryDelivery implements AutoCloseable {
 
     private void run() {
         while (!closing) {
-            wanted = new WantedInventories();
+            schedule = new InventorySchedule();
             try (KafkaConsumer<byte[], byte[]> consumer = GroupConsumer.open(kafka, GROUP)) {
-                consumer.subscribe(List.of(Topics.BUCKET_EVENTS.name()), new Handover());
+                consumer.subscribe(List.of(Topics.BUCKET_EVENTS.name()), new RebalanceListener());
                 follow(consumer);
             } catch (RuntimeException e) {
                 if (!closing) {
-                    pauses.pause(e);
+                    backoff.backoff(e);
                 }
             }
         }
@@ -89,14 +89,14 @@ public final class InventoryDelivery implements AutoCloseable {
     private void follow(KafkaConsumer<byte[], byte[]> consumer) {
         while (!closing) {
             consumer.poll(POLL_MAX)
-                    .forEach(record -> decoder.read(record).ifPresent(wanted::apply));
-            if (knowsAll(consumer)) {
-                goOn();
+                    .forEach(record -> decoder.read(record).ifPresent(schedule::apply));
+            if (isCaughtUp(consumer)) {
+                startNextReport();
             }
         }
     }
 
-    private static boolean knowsAll(KafkaConsumer<byte[], byte[]> consumer) {
+    private static boolean isCaughtUp(KafkaConsumer<byte[], byte[]> consumer) {
         return !consumer.assignment().isEmpty()
                 && consumer.assignment().stream()
                         .allMatch(partition -> consumer.currentLag(partition).orElse(1) == 0);
@@ -105,28 +105,28 @@ public final class InventoryDelivery implements AutoCloseable {
     /**
  * Starts the next due report once the previous one has finished.
  */
-    private void goOn() {
-        if (underWay != null) {
-            if (!underWay.ended().isDone()) {
+    private void startNextReport() {
+        if (running != null) {
+            if (!running.finished().isDone()) {
                 return;
             }
-            if (underWay.ended().resultNow()) {
-                wanted.end(underWay.due());
+            if (running.finished().resultNow()) {
+                schedule.markFinished(running.due());
             }
-            underWay = null;
+            running = null;
         }
-        Due next = wanted.next(objects.logMs());
+        DueReport next = schedule.next(writer.logMs());
         if (next != null && !closing) {
-            underWay = new UnderWay(next, making.submit(() -> make(next)));
+            running = new RunningReport(next, executor.submit(() -> generate(next)));
         }
     }
 
     /**
  * Generates a report. Returns false if it should be retried.
  */
-    private boolean make(Due due) {
+    private boolean generate(DueReport due) {
         try {
-            objects.write(due);
+            writer.write(due);
             return true;
         } catch (S3Exception | OutOfHistoryException e) {
             LOG.warn(
@@ -138,7 +138,7 @@ public final class InventoryDelivery implements AutoCloseable {
             return true;
         } catch (IOException | RuntimeException e) {
             if (!closing) {
-                pauses.pause(e);
+                backoff.backoff(e);
             }
             return false;
         }
@@ -147,10 +147,10 @@ public final class InventoryDelivery implements AutoCloseable {
     /**
  * Drops the schedule on revocation. The next owner rebuilds it from the topic.
  */
-    private final class Handover implements ConsumerRebalanceListener {
+    private final class RebalanceListener implements ConsumerRebalanceListener {
         @Override
         public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
-            wanted = new WantedInventories();
+            schedule = new InventorySchedule();
         }
 
         @Override

@@ -20,7 +20,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 /**
  * Produces each message to a Kafka topic, keyed by bucket and object key. Creates the topic on first use.
  */
-final class KafkaTarget implements Target {
+final class KafkaTarget implements NotificationSink {
     private static final Duration CLOSE_MAX = Duration.ofSeconds(5);
     private static final int BLOCK_MS_MAX = 5_000;
     private static final int REQUEST_MS_MAX = 5_000;
@@ -57,7 +57,7 @@ final class KafkaTarget implements Target {
     }
 
     @Override
-    public void deliver(ObjectNotification told, String message)
+    public void deliver(ObjectNotification notification, String message)
             throws IOException, InterruptedException {
         try {
             ensureTopic();
@@ -65,7 +65,7 @@ final class KafkaTarget implements Target {
                     producer.send(
                                     new ProducerRecord<>(
                                             topic,
-                                            bytes(told.bucket() + "/" + told.key()),
+                                            bytes(notification.bucket() + "/" + notification.key()),
                                             bytes(message)))
                             .get();
         } catch (ExecutionException | KafkaException e) {

@@ -1,7 +1,7 @@
 package io.cyxcloud.s3.notification;
 
 import io.cyxcloud.events.codec.RecordDecoder;
-import io.cyxcloud.events.log.FaultPauses;
+import io.cyxcloud.events.log.RestartBackoff;
 import io.cyxcloud.events.log.GroupConsumer;
 import io.cyxcloud.events.log.KafkaAccess;
 import io.cyxcloud.events.notification.ObjectNotification;
@@ -42,24 +42,24 @@ final class TargetFeed implements AutoCloseable {
     private final KafkaAccess kafka;
     private final RecordDecoder<ObjectNotification> decoder =
             RecordDecoder.lenient(Topics.NOTIFICATIONS);
-    private final FaultPauses pauses;
-    private final Target target;
-    private final Deliveries deliveries;
+    private final RestartBackoff backoff;
+    private final NotificationSink target;
+    private final NotificationDeliverer deliveries;
     private final ExecutorService deliverer;
     private final Thread thread;
     private volatile boolean closing;
 
-    private volatile @Nullable Future<?> underWay;
+    private volatile @Nullable Future<?> currentDelivery;
 
     /**
  * Starts the polling thread.
  */
-    TargetFeed(String name, Target target, KafkaAccess kafka, String region) {
+    TargetFeed(String name, NotificationSink target, KafkaAccess kafka, String region) {
         this.name = name;
         this.kafka = kafka;
         this.target = target;
-        this.pauses = new FaultPauses("notification target " + name);
-        this.deliveries = new Deliveries(target, region, pauses);
+        this.backoff = new RestartBackoff("notification target " + name);
+        this.deliveries = new NotificationDeliverer(target, region, backoff);
         this.deliverer = Executors.newSingleThreadExecutor(Thread.ofVirtual().factory());
         this.thread = Thread.ofPlatform().name("notifications-" + name).start(this::run);
     }
@@ -67,7 +67,7 @@ final class TargetFeed implements AutoCloseable {
     @Override
     public void close() {
         closing = true;
-        pauses.close();
+        backoff.close();
         abandon(); // no interrupt: a consumer that does not leave its group cleanly delays the rebalance
         try {
             if (!thread.join(STOP_MAX)) {
@@ -85,7 +85,7 @@ final class TargetFeed implements AutoCloseable {
         while (!closing) {
             try (KafkaConsumer<byte[], byte[]> consumer =
                     GroupConsumer.open(kafka, GROUP_PREFIX + name)) {
-                consumer.subscribe(List.of(Topics.NOTIFICATIONS.name()), new Handover(consumer));
+                consumer.subscribe(List.of(Topics.NOTIFICATIONS.name()), new RebalanceListener(consumer));
                 while (!closing) {
                     consumer.resume(consumer.paused());
                     ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL_MAX);
@@ -98,7 +98,7 @@ final class TargetFeed implements AutoCloseable {
             } catch (RuntimeException e) { // a broker is unavailable, or the group has rebalanced
                 abandon();
                 if (!closing) {
-                    pauses.pause(e);
+                    backoff.backoff(e);
                 }
             }
         }
@@ -110,7 +110,7 @@ final class TargetFeed implements AutoCloseable {
     private boolean deliver(
             KafkaConsumer<byte[], byte[]> consumer, ConsumerRecords<byte[], byte[]> records)
             throws InterruptedException {
-        List<ObjectNotification> batch = mine(records);
+        List<ObjectNotification> batch = forThisTarget(records);
         if (batch.isEmpty()) {
             return true;
         }
@@ -120,7 +120,7 @@ final class TargetFeed implements AutoCloseable {
                     deliveries.deliver(batch);
                     return batch.size();
                 });
-        underWay = delivery;
+        currentDelivery = delivery;
         while (true) {
             try {
                 var _ = delivery.get(POLL_MAX.toMillis(), TimeUnit.MILLISECONDS);
@@ -138,17 +138,17 @@ final class TargetFeed implements AutoCloseable {
         }
     }
 
-    private List<ObjectNotification> mine(ConsumerRecords<byte[], byte[]> records) {
-        List<ObjectNotification> mine = new ArrayList<>();
+    private List<ObjectNotification> forThisTarget(ConsumerRecords<byte[], byte[]> records) {
+        List<ObjectNotification> matching = new ArrayList<>();
         for (ConsumerRecord<byte[], byte[]> record : records) {
             // A record of newer software throws, so its notification is not lost.
-            decoder.read(record).filter(event -> event.target().equals(name)).ifPresent(mine::add);
+            decoder.read(record).filter(event -> event.target().equals(name)).ifPresent(matching::add);
         }
-        return mine;
+        return matching;
     }
 
     private void abandon() {
-        Future<?> delivery = underWay;
+        Future<?> delivery = currentDelivery;
         if (delivery != null) {
             delivery.cancel(true);
         }
@@ -157,10 +157,10 @@ final class TargetFeed implements AutoCloseable {
     /**
  * Abandons the delivery in flight when partitions move between group members.
  */
-    private final class Handover implements ConsumerRebalanceListener {
+    private final class RebalanceListener implements ConsumerRebalanceListener {
         private final KafkaConsumer<byte[], byte[]> consumer;
 
-        Handover(KafkaConsumer<byte[], byte[]> consumer) {
+        RebalanceListener(KafkaConsumer<byte[], byte[]> consumer) {
             this.consumer = consumer;
         }
 

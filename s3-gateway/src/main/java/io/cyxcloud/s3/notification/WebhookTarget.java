@@ -13,9 +13,9 @@ import java.time.Duration;
 /**
  * POSTs each message to a URL. Any 2xx response counts as delivered.
  */
-final class WebhookTarget implements Target {
+final class WebhookTarget implements NotificationSink {
     private static final Duration CONNECT_MAX = Duration.ofSeconds(5);
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
+    private static final Duration RESPONSE_MAX = Duration.ofSeconds(30);
 
     private final URI uri;
     private final HttpClient client =
@@ -29,17 +29,17 @@ final class WebhookTarget implements Target {
     }
 
     @Override
-    public void deliver(ObjectNotification told, String message)
+    public void deliver(ObjectNotification notification, String message)
             throws IOException, InterruptedException {
         HttpRequest request =
                 HttpRequest.newBuilder(uri)
-                        .timeout(ANSWER_MAX)
+                        .timeout(RESPONSE_MAX)
                         .header("Content-Type", "application/json")
                         .POST(BodyPublishers.ofString(message))
                         .build();
-        HttpResponse<Void> answer = client.send(request, BodyHandlers.discarding());
-        if (answer.statusCode() / 100 != 2) {
-            throw new IOException("the webhook returned HTTP " + answer.statusCode());
+        HttpResponse<Void> response = client.send(request, BodyHandlers.discarding());
+        if (response.statusCode() / 100 != 2) {
+            throw new IOException("the webhook returned HTTP " + response.statusCode());
         }
     }
 

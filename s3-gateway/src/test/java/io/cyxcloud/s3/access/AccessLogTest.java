@@ -18,14 +18,14 @@ class AccessLogTest {
     @Test
     void everyRequestIsWrittenInOrderByTheTimeItIsClosed() {
         AccessLog log = new AccessLog(this::write);
-        IntStream.range(0, 5_000).forEach(i -> log.ended(request("r" + i)));
+        IntStream.range(0, 5_000).forEach(i -> log.onCompleted(request("r" + i)));
         log.close();
         assertThat(written).hasSize(5_000).startsWith("r0", "r1").endsWith("r4999");
         assertThat(log.lostCount()).isZero();
     }
 
     @Test
-    void aLogThatHangsHoldsNoRequestUpAndLossesAreCounted() {
+    void hangingLogBlocksNoRequestAndCountsLosses() {
         CountDownLatch hanging = new CountDownLatch(1);
         AccessLog log =
                 new AccessLog(request -> {
@@ -38,19 +38,19 @@ class AccessLogTest {
                 });
         int more = 100;
         // The writer may already hold one record.
-        IntStream.range(0, AccessLog.WAITING_MAX + 1 + more)
-                .forEach(i -> log.ended(request("r" + i)));
+        IntStream.range(0, AccessLog.QUEUED_MAX + 1 + more)
+                .forEach(i -> log.onCompleted(request("r" + i)));
         assertThat(log.lostCount()).isBetween((long) more, more + 1L);
         hanging.countDown();
         log.close();
-        assertThat(written.size() + log.lostCount()).isEqualTo(AccessLog.WAITING_MAX + 1 + more);
+        assertThat(written.size() + log.lostCount()).isEqualTo(AccessLog.QUEUED_MAX + 1 + more);
     }
 
     @Test
-    void whatTheLogDoesNotTakeIsCounted() {
+    void countsFailedAppends() {
         AccessLog log =
                 new AccessLog(_ -> CompletableFuture.failedFuture(new IllegalStateException()));
-        log.ended(request("r"));
+        log.onCompleted(request("r"));
         log.close();
         assertThat(log.lostCount()).isEqualTo(1);
     }

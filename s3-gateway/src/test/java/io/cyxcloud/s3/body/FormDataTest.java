@@ -24,15 +24,15 @@ class FormDataTest {
  * Returns a source that delivers the bytes in fragments of random size.
  */
     private static BodySource pieces(byte[] all, Random random) {
-        ByteBuffer left = ByteBuffer.wrap(all);
+        ByteBuffer unread = ByteBuffer.wrap(all);
         return into -> {
-            if (!left.hasRemaining()) {
+            if (!unread.hasRemaining()) {
                 return -1;
             }
-            int most = Math.min(left.remaining(), into.remaining());
+            int most = Math.min(unread.remaining(), into.remaining());
             int count = Math.min(most, 1 + random.nextInt(random.nextBoolean() ? 3 : 100_000));
-            into.put(left.slice(left.position(), count));
-            left.position(left.position() + count);
+            into.put(unread.slice(unread.position(), count));
+            unread.position(unread.position() + count);
             return count;
         };
     }
@@ -62,7 +62,7 @@ class FormDataTest {
     }
 
     @Test
-    void readsTheSameHoweverItComes() throws IOException {
+    void readsSamePartsForAnyFragmentation() throws IOException {
         long seed = System.nanoTime();
         System.out.println("FormDataTest seed " + seed);
         Random random = new Random(seed);
@@ -93,14 +93,14 @@ class FormDataTest {
     }
 
     @Test
-    void everyCutIsNoticed() throws IOException {
-        byte[] whole =
+    void detectsTruncationAtEveryOffset() throws IOException {
+        byte[] complete =
                 ("--%s\r\nContent-Disposition: form-data; name=\"a\"; filename=\"q\\\"%%22.txt\"\r\n\r\n"
                                         .formatted(BOUNDARY)
                                 + "value\r\n--%s--".formatted(BOUNDARY))
                         .getBytes(UTF_8);
-        for (int length = 0; length < whole.length; length++) {
-            byte[] cut = Arrays.copyOf(whole, length);
+        for (int length = 0; length < complete.length; length++) {
+            byte[] cut = Arrays.copyOf(complete, length);
             assertThatThrownBy(
                             () -> {
                                 FormData form = FormData.of(pieces(cut, new Random(1)), TYPE);
@@ -111,13 +111,13 @@ class FormDataTest {
                     .as("truncated at %d", length)
                     .isInstanceOf(S3Exception.class);
         }
-        FormData form = FormData.of(pieces(whole, new Random(1)), TYPE);
+        FormData form = FormData.of(pieces(complete, new Random(1)), TYPE);
         assertThat(form.next()).isEqualTo(new FormData.Part("a", "q\"\".txt"));
         assertThat(form.text(4)).isNull();
     }
 
     @Test
-    void readsNamesHoweverTheyAreWritten() throws IOException {
+    void parsesQuotedAndUnquotedNames() throws IOException {
         String long1 = "\\\"".repeat(3_000);
         String wire =
                 """
@@ -145,7 +145,7 @@ class FormDataTest {
     }
 
     @Test
-    void refusesHeadsWithoutEnd() {
+    void rejectsOversizedPartHeaders() {
         byte[] endless = ("--" + BOUNDARY + "\r\n" + "X".repeat(100_000)).getBytes(UTF_8);
         byte[] many = ("--" + BOUNDARY + "\r\n" + "X: y\r\n".repeat(10_000)).getBytes(UTF_8);
         for (byte[] wire : List.of(endless, many)) {

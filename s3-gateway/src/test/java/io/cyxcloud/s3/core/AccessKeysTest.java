@@ -9,7 +9,7 @@ import io.cyxcloud.events.identity.IdentityEvent.AccessKeyDeleted;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyStatusChanged;
 import io.cyxcloud.events.identity.IdentityEvent.UserCreated;
 import io.cyxcloud.events.identity.IdentityEvent.UserDeleted;
-import io.cyxcloud.events.identity.SealedSecret;
+import io.cyxcloud.events.identity.EncryptedSecret;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.WrappedKey;
@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 
 class AccessKeysTest {
     private static final CommandId COMMAND = new CommandId(new UUID(0, 1));
-    private static final SealedSecret SECRET =
-            new SealedSecret(
+    private static final EncryptedSecret SECRET =
+            new EncryptedSecret(
                     new WrappedKey("kek", Bytes.copyOf(new byte[60]), Bytes.copyOf(new byte[8])),
                     Bytes.EMPTY);
 
@@ -37,10 +37,10 @@ class AccessKeysTest {
     }
 
     @Test
-    void aKeyCountsWhileItIsActive() {
+    void findsOnlyActiveKeys() {
         assertThat(keys.active("KEY1"))
                 .contains(
-                        new AccessKeys.Known(
+                        new AccessKeys.StoredKey(
                                 "KEY1", SECRET, "owner-1", "alice", AccessKeyStatus.ACTIVE));
         set("KEY1", AccessKeyStatus.INACTIVE);
         assertThat(keys.active("KEY1")).isEmpty();
@@ -52,7 +52,7 @@ class AccessKeysTest {
     }
 
     @Test
-    void ownersHaveTheirUsersNames() {
+    void tracksDisplayNamesByOwnerId() {
         assertThat(keys.displayName("owner-1")).isEqualTo("Alice A.");
         keys.apply(new AccessKeyDeleted(COMMAND, "alice", "KEY1", 4));
         keys.apply(new UserDeleted(COMMAND, "alice", "owner-1", 5));
@@ -60,7 +60,7 @@ class AccessKeysTest {
     }
 
     @Test
-    void eventsThatCannotFollowAreFaults() {
+    void throwsOnInconsistentEvents() {
         assertThatThrownBy(() -> set("KEY2", AccessKeyStatus.ACTIVE))
                 .isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> keys.apply(new AccessKeyDeleted(COMMAND, "alice", "KEY2", 4)))

@@ -57,7 +57,7 @@ class AwsChunkedDecoderTest {
         return out.toByteArray();
     }
 
-    private static void assertRefused(S3Error error, AwsChunkedDecoder decoder, byte[] wire) {
+    private static void assertRejected(S3Error error, AwsChunkedDecoder decoder, byte[] wire) {
         assertThatThrownBy(() -> decode(decoder, wire, new Random(SEED)))
                 .as("seed %d", SEED)
                 .isInstanceOfSatisfying(
@@ -83,7 +83,7 @@ class AwsChunkedDecoderTest {
     }
 
     @Test
-    void decodesThePublishedExampleHoweverItIsCut() {
+    void decodesPublishedExampleForAnyFragmentation() {
         for (String gap : new String[] {"", "\r\n"}) {
             AwsChunkedDecoder byteByByte = exampleDecoder();
             assertThat(decode(byteByByte, exampleWithTrailer(gap), null))
@@ -102,7 +102,7 @@ class AwsChunkedDecoderTest {
  * Flips every bit of the framing and a sample of the data.
  */
     @Test
-    void anyFlippedBitIsRefusedUnlessItChangesOnlyCaseOrWhiteSpace() {
+    void anyFlippedBitIsRejectedUnlessItChangesOnlyCaseOrWhiteSpace() {
         Random random = new Random(SEED);
         byte[] sent = exampleWithTrailer("");
         // The final blank line is excluded, because anything that ends the body is accepted there.
@@ -117,7 +117,7 @@ class AwsChunkedDecoderTest {
                 byte[] body;
                 try {
                     body = decode(exampleDecoder(), wire, random);
-                } catch (S3Exception refused) {
+                } catch (S3Exception rejected) {
                     continue;
                 }
                 String flip = "seed %d byte %d bit %d".formatted(SEED, at, bit);
@@ -153,16 +153,16 @@ class AwsChunkedDecoderTest {
     }
 
     @Test
-    void refusesBrokenFraming() {
-        assertRefused(S3Error.INCOMPLETE_BODY, five(), ascii("4\r\nhell\r\n0\r\n\r\n"));
-        assertRefused(S3Error.INCOMPLETE_BODY, five(), ascii("6\r\nhello!\r\n0\r\n\r\n"));
-        assertRefused(S3Error.INCOMPLETE_BODY, five(), ascii("5\r\nhel"));
-        assertRefused(S3Error.INCOMPLETE_BODY, five(), ascii("5\r\nhello\r\n"));
-        assertRefused(S3Error.INVALID_REQUEST, five(), ascii("5\r\nhelloXX0\r\n\r\n"));
-        assertRefused(S3Error.INVALID_REQUEST, five(), ascii("\r\nhello"));
-        assertRefused(S3Error.INVALID_REQUEST, five(), ascii("-5\r\nhello\r\n0\r\n\r\n"));
-        assertRefused(S3Error.INVALID_REQUEST, five(), ascii("f".repeat(16) + "\r\n"));
-        assertRefused(S3Error.INVALID_REQUEST, five(), ascii("5;" + "x".repeat(2000)));
-        assertRefused(S3Error.MALFORMED_TRAILER, five(), ascii("5\r\nhello\r\n0\r\nnonsense\r\n"));
+    void rejectsBrokenFraming() {
+        assertRejected(S3Error.INCOMPLETE_BODY, five(), ascii("4\r\nhell\r\n0\r\n\r\n"));
+        assertRejected(S3Error.INCOMPLETE_BODY, five(), ascii("6\r\nhello!\r\n0\r\n\r\n"));
+        assertRejected(S3Error.INCOMPLETE_BODY, five(), ascii("5\r\nhel"));
+        assertRejected(S3Error.INCOMPLETE_BODY, five(), ascii("5\r\nhello\r\n"));
+        assertRejected(S3Error.INVALID_REQUEST, five(), ascii("5\r\nhelloXX0\r\n\r\n"));
+        assertRejected(S3Error.INVALID_REQUEST, five(), ascii("\r\nhello"));
+        assertRejected(S3Error.INVALID_REQUEST, five(), ascii("-5\r\nhello\r\n0\r\n\r\n"));
+        assertRejected(S3Error.INVALID_REQUEST, five(), ascii("f".repeat(16) + "\r\n"));
+        assertRejected(S3Error.INVALID_REQUEST, five(), ascii("5;" + "x".repeat(2000)));
+        assertRejected(S3Error.MALFORMED_TRAILER, five(), ascii("5\r\nhello\r\n0\r\nnonsense\r\n"));
     }
 }

@@ -29,7 +29,7 @@ class CorsRulesTest {
         return CorsRules.parse(document.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static void refuse(String code, String rules) {
+    private static void assertRejected(String code, String rules) {
         assertThatThrownBy(() -> parse(rules))
                 .isInstanceOfSatisfying(
                         S3Exception.class, e -> assertThat(e.error().code()).isEqualTo(code));
@@ -46,51 +46,51 @@ class CorsRulesTest {
         "https://a.example.com.evil.org, PUT, '', ",
         "http://other.org, GET, '', any",
     })
-    void theFirstRuleThatAllowsARequestCounts(
+    void firstMatchingRuleWins(
             String origin, String method, String headers, String id) {
-        List<String> asked = headers.isEmpty() ? List.of() : List.of(headers.split("\\|"));
-        assertThat(parse(SHOP + ALL).find(origin, method, asked))
+        List<String> requestedHeaders = headers.isEmpty() ? List.of() : List.of(headers.split("\\|"));
+        assertThat(parse(SHOP + ALL).find(origin, method, requestedHeaders))
                 .map(rule -> rule.id() == null ? "any" : rule.id())
                 .isEqualTo(java.util.Optional.ofNullable(id));
     }
 
     @Test
-    void onlyARuleForNamedOriginsLetsCredentialsThrough() {
-        assertThat(parse(SHOP).rules().getFirst().answer("https://a.example.com"))
+    void wildcardOriginDoesNotAllowCredentials() {
+        assertThat(parse(SHOP).rules().getFirst().responseHeaders("https://a.example.com"))
                 .containsEntry("Access-Control-Allow-Origin", "https://a.example.com")
                 .containsEntry("Access-Control-Allow-Credentials", "true")
                 .containsEntry("Access-Control-Allow-Methods", "GET, PUT")
                 .containsEntry("Access-Control-Expose-Headers", "ETag")
                 .containsEntry("Access-Control-Max-Age", "600");
-        assertThat(parse(ALL).rules().getFirst().answer("https://a.example.com"))
+        assertThat(parse(ALL).rules().getFirst().responseHeaders("https://a.example.com"))
                 .containsEntry("Access-Control-Allow-Origin", "*")
                 .doesNotContainKeys("Access-Control-Allow-Credentials", "Access-Control-Max-Age");
     }
 
     @Test
-    void aDocumentIsReadBackAsItWasMeant() {
+    void documentRoundTrips() {
         CorsRules rules = parse(SHOP + ALL);
         assertThat(CorsRules.parse(rules.document().getBytes(StandardCharsets.UTF_8)))
                 .isEqualTo(rules);
     }
 
     @Test
-    void whatDoesNotHoldIsRefused() {
-        refuse("MalformedXML", "");
-        refuse("MalformedXML", "<CORSRule><AllowedMethod>GET</AllowedMethod></CORSRule>");
-        refuse("MalformedXML", "<CORSRule><AllowedOrigin>*</AllowedOrigin></CORSRule>");
-        refuse(
+    void rejectsInvalidRules() {
+        assertRejected("MalformedXML", "");
+        assertRejected("MalformedXML", "<CORSRule><AllowedMethod>GET</AllowedMethod></CORSRule>");
+        assertRejected("MalformedXML", "<CORSRule><AllowedOrigin>*</AllowedOrigin></CORSRule>");
+        assertRejected(
                 "MalformedXML",
                 ALL.replace("</CORSRule>", "<MaxAgeSeconds>x</MaxAgeSeconds></CORSRule>"));
-        refuse(
+        assertRejected(
                 "MalformedXML",
                 ALL.replace("</CORSRule>", "<MaxAgeSeconds>-1</MaxAgeSeconds></CORSRule>"));
-        refuse("InvalidRequest", ALL.replace("GET", "OPTIONS"));
-        refuse("InvalidRequest", ALL.replace(">*<", ">http://*.a.*<"));
-        refuse(
+        assertRejected("InvalidRequest", ALL.replace("GET", "OPTIONS"));
+        assertRejected("InvalidRequest", ALL.replace(">*<", ">http://*.a.*<"));
+        assertRejected(
                 "InvalidRequest",
                 ALL.replace("</CORSRule>", "<ExposeHeader>x-*</ExposeHeader></CORSRule>"));
-        refuse(
+        assertRejected(
                 "MalformedXML",
                 String.join(
                         "",

@@ -17,7 +17,7 @@ class PeerTest {
         "1270.0.0.1, false, false",
         "'', false, false"
     })
-    void onlyTlsAndThisMachineArePrivate(String address, boolean secure, boolean expected) {
+    void onlyTlsAndLoopbackArePrivate(String address, boolean secure, boolean expected) {
         assertThat(new Peer(address, secure).isPrivate()).isEqualTo(expected);
     }
 }

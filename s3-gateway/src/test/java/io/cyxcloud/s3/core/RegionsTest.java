@@ -28,7 +28,7 @@ class RegionsTest {
     }
 
     @Test
-    void aRegionThatIsNotKnownAnyMoreTakesNothing() {
+    void rejectsWritesToUnconfiguredRegion() {
         assertThatThrownBy(() -> REGIONS.bind(StorageClass.GEO, "eu-north-1"))
                 .isInstanceOf(S3Exception.class)
                 .hasMessageContaining("cluster.regions");

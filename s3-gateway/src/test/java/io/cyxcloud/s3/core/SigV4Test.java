@@ -138,7 +138,7 @@ class SigV4Test {
                 + "aeeed9bbccd4d02ee5c0109b86d86835f995330da4c265957d157751f604d404";
     }
 
-    private static void assertRefused(
+    private static void assertRejected(
             S3Error error, String method, String target, Map<String, String> headers, long nowMs) {
         assertThatThrownBy(() -> verify(method, target, headers, nowMs))
                 .isInstanceOfSatisfying(
@@ -151,62 +151,62 @@ class SigV4Test {
         long dayMs = 86_400_000L;
         assertThat(verify("GET", presigned(DATE, "86400"), host, NOW + dayMs).payload())
                 .isEqualTo(new PayloadMode.Unsigned());
-        assertRefused(
+        assertRejected(
                 S3Error.ACCESS_DENIED, "GET", presigned(DATE, "86400"), host, NOW + dayMs + 1);
-        assertRefused(
+        assertRejected(
                 S3Error.ACCESS_DENIED,
                 "GET",
                 presigned(DATE, "86400"),
                 host,
                 NOW - SigV4.SKEW_MS_MAX - 1);
         S3Error wrong = S3Error.AUTHORIZATION_QUERY_PARAMETERS_ERROR;
-        assertRefused(S3Error.ACCESS_DENIED, "GET", presigned(DATE, "604801"), host, NOW);
-        assertRefused(S3Error.ACCESS_DENIED, "GET", presigned(DATE, "-1"), host, NOW);
-        assertRefused(wrong, "GET", presigned(DATE, "soon"), host, NOW);
-        assertRefused(wrong, "GET", presigned("20130524", "86400"), host, NOW);
-        assertRefused(S3Error.SIGNATURE_DOES_NOT_MATCH, "GET", presigned(DATE, "86399"), host, NOW);
-        assertRefused(
+        assertRejected(S3Error.ACCESS_DENIED, "GET", presigned(DATE, "604801"), host, NOW);
+        assertRejected(S3Error.ACCESS_DENIED, "GET", presigned(DATE, "-1"), host, NOW);
+        assertRejected(wrong, "GET", presigned(DATE, "soon"), host, NOW);
+        assertRejected(wrong, "GET", presigned("20130524", "86400"), host, NOW);
+        assertRejected(S3Error.SIGNATURE_DOES_NOT_MATCH, "GET", presigned(DATE, "86399"), host, NOW);
+        assertRejected(
                 S3Error.SIGNATURE_DOES_NOT_MATCH, "HEAD", presigned(DATE, "86400"), host, NOW);
     }
 
     @Test
-    void refusesWhatIsWrong() {
+    void rejectsInvalidSignatures() {
         Map<String, String> good = getObject(GET_SIGNATURE);
-        assertRefused(S3Error.SIGNATURE_DOES_NOT_MATCH, "GET", "/test.txu", good, NOW);
-        assertRefused(
+        assertRejected(S3Error.SIGNATURE_DOES_NOT_MATCH, "GET", "/test.txu", good, NOW);
+        assertRejected(
                 S3Error.REQUEST_TIME_TOO_SKEWED,
                 "GET",
                 "/test.txt",
                 good,
                 NOW + SigV4.SKEW_MS_MAX + 1);
-        assertRefused(S3Error.ACCESS_DENIED, "GET", "/", headers("Host", HOST), NOW);
-        assertRefused(
+        assertRejected(S3Error.ACCESS_DENIED, "GET", "/", headers("Host", HOST), NOW);
+        assertRejected(
                 S3Error.ACCESS_DENIED, "GET", "/", headers("Host", HOST, "Authorization", ""), NOW);
-        assertRefused(
+        assertRejected(
                 S3Error.INVALID_ARGUMENT,
                 "GET",
                 "/",
                 headers("Host", HOST, "Authorization", "Bearer x"),
                 NOW);
-        assertRefused(
+        assertRejected(
                 S3Error.INVALID_REQUEST,
                 "GET",
                 "/",
                 headers("Host", HOST, "Authorization", "AWS key:signature"),
                 NOW);
-        assertRefused(
+        assertRejected(
                 S3Error.AUTHORIZATION_HEADER_MALFORMED,
                 "GET",
                 "/",
                 headers("Host", HOST, "Authorization", "AWS4-HMAC-SHA256 Credential=a/b"),
                 NOW);
-        assertRefused(
+        assertRejected(
                 S3Error.AUTHORIZATION_HEADER_MALFORMED,
                 "GET",
                 "/test.txt",
                 replaced(good, "us-east-1", "eu-west-1"),
                 NOW);
-        assertRefused(
+        assertRejected(
                 S3Error.INVALID_ACCESS_KEY_ID,
                 "GET",
                 "/test.txt",
@@ -214,10 +214,10 @@ class SigV4Test {
                 NOW);
         Map<String, String> unsigned = new LinkedHashMap<>(good);
         unsigned.put("x-amz-acl", "private");
-        assertRefused(S3Error.ACCESS_DENIED, "GET", "/test.txt", unsigned, NOW);
+        assertRejected(S3Error.ACCESS_DENIED, "GET", "/test.txt", unsigned, NOW);
         Map<String, String> past = new LinkedHashMap<>(good);
         past.put("x-cyx-as-of", "1");
-        assertRefused(S3Error.ACCESS_DENIED, "GET", "/test.txt", past, NOW);
+        assertRejected(S3Error.ACCESS_DENIED, "GET", "/test.txt", past, NOW);
     }
 
     private static Map<String, String> replaced(
@@ -228,7 +228,7 @@ class SigV4Test {
     }
 
     @Test
-    void foldsBlanksAndSortsQueries() {
+    void collapsesWhitespaceAndSortsQueryParameters() {
         RequestHead head =
                 RequestHead.of(
                         "GET",

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class EndpointTlsTest {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private final Vertx vertx = Vertx.vertx();
 
     @AfterEach
@@ -25,49 +25,49 @@ class EndpointTlsTest {
     }
 
     @Test
-    void takesOverWhatFitsAndKeepsWhatItHasOtherwise() throws Exception {
-        PemPair first = PemPair.make(folder, "EC");
-        PemPair second = PemPair.make(folder, "RSA");
-        GatewayConfig.Tls files = first.write(folder);
+    void reloadsOnlyValidCertificatePairs() throws Exception {
+        PemPair first = PemPair.make(directory, "EC");
+        PemPair second = PemPair.make(directory, "RSA");
+        GatewayConfig.Tls files = first.write(directory);
         EndpointTls tls = new EndpointTls(vertx, files);
-        List<ServerSSLOptions> taken = new ArrayList<>();
-        tls.poll(taken::add);
-        assertThat(taken).as("nothing changed").isEmpty();
+        List<ServerSSLOptions> applied = new ArrayList<>();
+        tls.poll(applied::add);
+        assertThat(applied).as("nothing changed").isEmpty();
 
         PemPair.replace(files.certificate(), second.chainPem());
-        tls.poll(taken::add);
-        assertThat(taken).as("only the certificate was replaced").isEmpty();
+        tls.poll(applied::add);
+        assertThat(applied).as("only the certificate was replaced").isEmpty();
         PemPair.replace(files.key(), "nonsense");
-        tls.poll(taken::add);
+        tls.poll(applied::add);
         Files.delete(files.key());
-        tls.poll(taken::add);
-        assertThat(taken).as("no key").isEmpty();
+        tls.poll(applied::add);
+        assertThat(applied).as("no key").isEmpty();
 
         PemPair.replace(files.key(), second.keyPem());
-        tls.poll(taken::add);
-        assertThat(taken).hasSize(1);
-        tls.poll(taken::add);
-        assertThat(taken).as("applied only once").hasSize(1);
+        tls.poll(applied::add);
+        assertThat(applied).hasSize(1);
+        tls.poll(applied::add);
+        assertThat(applied).as("applied only once").hasSize(1);
     }
 
     @Test
-    void saysWhatIsWrong() throws Exception {
-        PemPair pair = PemPair.make(folder, "EC");
-        PemPair other = PemPair.make(folder, "EC");
-        GatewayConfig.Tls files = pair.write(folder);
+    void reportsWhyFilesAreUnusable() throws Exception {
+        PemPair pair = PemPair.make(directory, "EC");
+        PemPair other = PemPair.make(directory, "EC");
+        GatewayConfig.Tls files = pair.write(directory);
         PemPair.replace(files.key(), other.keyPem());
-        refused(files, "is not the key of the first certificate");
+        assertRejected(files, "is not the key of the first certificate");
         PemPair.replace(files.key(), pair.chainPem());
-        refused(files, "both in PEM");
+        assertRejected(files, "both in PEM");
         PemPair.replace(files.key(), "");
-        refused(files, "both in PEM");
+        assertRejected(files, "both in PEM");
         Files.delete(files.key());
-        refused(files, "endpoint.key does not exist");
+        assertRejected(files, "endpoint.key does not exist");
     }
 
-    private void refused(GatewayConfig.Tls files, String why) {
+    private void assertRejected(GatewayConfig.Tls files, String message) {
         assertThatThrownBy(() -> new EndpointTls(vertx, files))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining(why);
+                .hasMessageContaining(message);
     }
 }

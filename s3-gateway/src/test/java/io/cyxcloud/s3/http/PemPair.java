@@ -19,9 +19,9 @@ import java.util.UUID;
 public record PemPair(X509Certificate certificate, String chainPem, String keyPem) {
     private static final String PASSWORD = "only-in-tests";
 
-    public static PemPair make(Path folder, String algorithm)
+    public static PemPair make(Path directory, String algorithm)
             throws IOException, GeneralSecurityException, InterruptedException {
-        Path store = folder.resolve(UUID.randomUUID() + ".p12");
+        Path store = directory.resolve(UUID.randomUUID() + ".p12");
         Process keytool =
                 new ProcessBuilder(
                                 Path.of(System.getProperty("java.home"), "bin", "keytool")
@@ -57,10 +57,10 @@ public record PemPair(X509Certificate certificate, String chainPem, String keyPe
     /**
  * Writes the endpoint's certificate and key files, each atomically.
  */
-    public GatewayConfig.Tls write(Path folder) throws IOException {
+    public GatewayConfig.Tls write(Path directory) throws IOException {
         return new GatewayConfig.Tls(
-                replace(folder.resolve("endpoint.crt"), chainPem),
-                replace(folder.resolve("endpoint.key"), keyPem));
+                replace(directory.resolve("endpoint.crt"), chainPem),
+                replace(directory.resolve("endpoint.key"), keyPem));
     }
 
     static Path replace(Path file, String text) throws IOException {

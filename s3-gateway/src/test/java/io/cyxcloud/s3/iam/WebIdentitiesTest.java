@@ -29,14 +29,14 @@ class WebIdentitiesTest {
         issuer.close();
     }
 
-    private void refused(IamError error, String token) {
+    private void assertRejected(IamError error, String token) {
         assertThatThrownBy(() -> identities.verify(token))
                 .isInstanceOfSatisfying(
                         IamException.class, e -> assertThat(e.error()).isEqualTo(error));
     }
 
     @Test
-    void aTokenSaysWhomItIsAboutAndItsKeysAreFetchedOnce() {
+    void verifiesTokensAndFetchesKeysOnce() {
         for (int i = 0; i < 5; i++) {
             assertThat(identities.verify(issuer.token("job-" + i, "storage", 5)))
                     .isEqualTo(new WebIdentity(issuer.provider(), "job-" + i, "storage"));
@@ -45,40 +45,40 @@ class WebIdentitiesTest {
     }
 
     @Test
-    void whatDoesNotHoldIsRefused() throws IOException {
-        refused(IamError.INVALID_IDENTITY_TOKEN, issuer.token("job", "elsewhere", 5));
-        refused(IamError.EXPIRED_IDENTITY_TOKEN, issuer.token("job", "storage", -5));
-        refused(IamError.INVALID_IDENTITY_TOKEN, "no token");
+    void rejectsInvalidTokens() throws IOException {
+        assertRejected(IamError.INVALID_IDENTITY_TOKEN, issuer.token("job", "elsewhere", 5));
+        assertRejected(IamError.EXPIRED_IDENTITY_TOKEN, issuer.token("job", "storage", -5));
+        assertRejected(IamError.INVALID_IDENTITY_TOKEN, "no token");
         String token = issuer.token("job", "storage", 5);
         String forged = issuer.token("root", "storage", 5);
-        refused(
+        assertRejected(
                 IamError.INVALID_IDENTITY_TOKEN,
                 forged.substring(0, forged.lastIndexOf('.'))
                         + token.substring(token.lastIndexOf('.')));
         try (TokenIssuer unknown = new TokenIssuer()) {
-            refused(IamError.INVALID_IDENTITY_TOKEN, unknown.token("job", "storage", 5));
+            assertRejected(IamError.INVALID_IDENTITY_TOKEN, unknown.token("job", "storage", 5));
         }
     }
 
     @Test
-    void tokensWithUnknownKeysDoNotHaveTheKeysFetchedEachTime() {
+    void rateLimitsKeyRefreshes() {
         identities.verify(issuer.token("job", "storage", 5));
-        issuer.changeKey("k2");
+        issuer.rotateKey("k2");
         for (int i = 0; i < 20; i++) {
-            refused(IamError.INVALID_IDENTITY_TOKEN, issuer.token("job", "storage", 5));
+            assertRejected(IamError.INVALID_IDENTITY_TOKEN, issuer.token("job", "storage", 5));
         }
         assertThat(issuer.fetchCount()).isEqualTo(1);
     }
 
     @Test
-    void anIssuerThatDoesNotAnswerIsNotTheClientsFault() {
+    void reportsUnreachableIssuerAsCommunicationError() {
         String token = issuer.token("job", "storage", 5);
         issuer.close();
-        refused(IamError.IDP_COMMUNICATION_ERROR, token);
+        assertRejected(IamError.IDP_COMMUNICATION_ERROR, token);
     }
 
     @Test
-    void whoeverIsOnTheWayCouldAnswerForAnIssuerWithoutTls() {
+    void rejectsIssuerWithoutTls() {
         assertThatThrownBy(() -> new WebIdentities(Map.of("http://accounts.example", List.of("a"))))
                 .hasMessageContaining("https");
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.cyxcloud.ingest.seal.FileKeyProvider;
-import io.cyxcloud.ingest.seal.SecretSealer;
+import io.cyxcloud.ingest.seal.SecretCipher;
 import io.cyxcloud.s3.core.AccessKeys;
 import io.cyxcloud.s3.core.Credential;
 import io.cyxcloud.s3.core.S3Exception;
@@ -21,54 +21,54 @@ class SessionTokensTest {
     private static final String KEY = "TEMPORARYKEY";
     private static final long EXPIRES_MS = 1_000;
 
-    @TempDir private Path folder;
+    @TempDir private Path directory;
     private SessionTokens tokens;
     private UserCredentials credentials;
 
     @BeforeEach
     void open() throws IOException {
-        SecretSealer secrets = new SecretSealer(FileKeyProvider.open(folder.resolve("kek")));
+        SecretCipher secrets = new SecretCipher(FileKeyProvider.open(directory.resolve("kek")));
         tokens = new SessionTokens(secrets);
         credentials = new UserCredentials(ROOT, secrets);
-        credentials.know(new AccessKeys());
+        credentials.setUsers(new AccessKeys());
     }
 
     private static SessionToken token(String owner, String role, String sourceKey) {
         return new SessionToken("s", owner, new Session(role, "name", sourceKey), EXPIRES_MS, "");
     }
 
-    private static void refuses(String code, ThrowingCallable call) {
+    private static void assertRejected(String code, ThrowingCallable call) {
         assertThatExceptionOfType(S3Exception.class)
                 .isThrownBy(call)
                 .satisfies(e -> assertThat(e.error().code()).isEqualTo(code));
     }
 
-    private void refuses(String code, SessionToken token, long nowMs) {
-        String sealed = tokens.seal(KEY, token);
-        refuses(code, () -> credentials.temporary(KEY, sealed, nowMs));
+    private void assertRejected(String code, SessionToken token, long nowMs) {
+        String encrypted = tokens.encrypt(KEY, token);
+        assertRejected(code, () -> credentials.temporary(KEY, encrypted, nowMs));
     }
 
     @Test
-    void aTokenOpensForItsAccessKeyOnly() {
+    void tokenDecryptsOnlyForItsAccessKey() {
         SessionToken token = token("root-id", "", "ROOTKEY");
-        String sealed = tokens.seal(KEY, token);
-        assertThat(tokens.open(KEY, sealed)).isEqualTo(token);
-        refuses("InvalidToken", () -> tokens.open("ANOTHERKEY", sealed));
-        for (String made : new String[] {"", "x", "AAAA", sealed.substring(9), "%" + sealed}) {
-            refuses("InvalidToken", () -> tokens.open(KEY, made));
+        String encrypted = tokens.encrypt(KEY, token);
+        assertThat(tokens.decrypt(KEY, encrypted)).isEqualTo(token);
+        assertRejected("InvalidToken", () -> tokens.decrypt("ANOTHERKEY", encrypted));
+        for (String malformed : new String[] {"", "x", "AAAA", encrypted.substring(9), "%" + encrypted}) {
+            assertRejected("InvalidToken", () -> tokens.decrypt(KEY, malformed));
         }
     }
 
     @Test
-    void itIsWorthWhatItsKeyIsWhileThatIsThere() {
-        String sealed = tokens.seal(KEY, token("root-id", "", "ROOTKEY"));
-        Credential known = credentials.require(KEY, sealed, EXPIRES_MS - 1);
+    void sessionInheritsFromSourceKeyWhileItExists() {
+        String encrypted = tokens.encrypt(KEY, token("root-id", "", "ROOTKEY"));
+        Credential known = credentials.require(KEY, encrypted, EXPIRES_MS - 1);
         assertThat(known.root()).isTrue();
         assertThat(known.secretKey()).isEqualTo("s");
-        refuses("InvalidAccessKeyId", () -> credentials.require(KEY, null, 0));
-        refuses("ExpiredToken", token("root-id", "", "ROOTKEY"), EXPIRES_MS);
-        refuses("InvalidToken", token("root-id", "", "GONE"), 0);
-        refuses("InvalidToken", token("another-id", "", "ROOTKEY"), 0);
-        refuses("InvalidToken", token("role-id", "no-such-role", "ROOTKEY"), 0);
+        assertRejected("InvalidAccessKeyId", () -> credentials.require(KEY, null, 0));
+        assertRejected("ExpiredToken", token("root-id", "", "ROOTKEY"), EXPIRES_MS);
+        assertRejected("InvalidToken", token("root-id", "", "GONE"), 0);
+        assertRejected("InvalidToken", token("another-id", "", "ROOTKEY"), 0);
+        assertRejected("InvalidToken", token("role-id", "no-such-role", "ROOTKEY"), 0);
     }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * One connection to a node, over TCP or QUIC. Verifies the peer's identity, exchanges HELLO, sends requests and routes response frames to them. Frames for completed requests are dropped. Confined to the channel's event loop.
  */
 final class ClientLink {
-    private static final int VERSION_OF_TRACES = 3;
+    private static final int TRACE_VERSION_MIN = 3;
 
     private final PeerIdentity expected;
     private final NodeConnection owner;
@@ -60,19 +60,19 @@ final class ClientLink {
         try {
             PeerIdentity peer = PeerTls.peer(session);
             if (!peer.equals(expected)) {
-                breakOff(
+                abort(
                         new ShardException(
-                                ShardFailure.REFUSED, "connected to " + peer + " instead of " + expected));
+                                ShardFailure.REJECTED, "connected to " + peer + " instead of " + expected));
                 return;
             }
         } catch (ShardException e) {
-            breakOff(e);
+            abort(e);
             return;
         }
         verified = true;
         control = first;
         helloNanos = System.nanoTime();
-        first.say(hello());
+        first.send(hello());
     }
 
     private Frame.Hello hello() {
@@ -88,11 +88,11 @@ final class ClientLink {
         }
         readNanos = System.nanoTime();
         switch (frame) {
-            case Frame.Hello hello -> greet(hello);
+            case Frame.Hello hello -> onHello(hello);
             case Frame.Failed failed when failed.requestId() == 0 ->
-                    breakOff(new ShardException(failed.failure(), failed.message()));
+                    abort(new ShardException(failed.failure(), failed.message()));
             case Frame.Malformed malformed when malformed.requestId() == 0 ->
-                    breakOff(new ShardException(ShardFailure.PROTOCOL, malformed.reason()));
+                    abort(new ShardException(ShardFailure.PROTOCOL, malformed.reason()));
             case Frame.Failed failed -> fail(failed);
             case Frame.Malformed malformed ->
                     end(
@@ -106,38 +106,38 @@ final class ClientLink {
                     Frame.DeleteOk _,
                     Frame.ListPage _,
                     Frame.HealthOk _ ->
-                    answer(frame);
-            case Frame.Opening _, Frame.Cancel _, Frame.Trace _ ->
-                    breakOff(new ShardException(ShardFailure.PROTOCOL, "unexpected request frame from a node"));
+                    onResponse(frame);
+            case Frame.RequestStart _, Frame.Cancel _, Frame.Trace _ ->
+                    abort(new ShardException(ShardFailure.PROTOCOL, "unexpected request frame from a node"));
         }
     }
 
-    private void greet(Frame.Hello hello) {
+    private void onHello(Frame.Hello hello) {
         if (isReady()) {
-            breakOff(new ShardException(ShardFailure.PROTOCOL, "second HELLO"));
+            abort(new ShardException(ShardFailure.PROTOCOL, "second HELLO"));
             return;
         }
         try {
-            version = hello().agree(hello);
+            version = hello().negotiate(hello);
         } catch (ShardException e) {
-            breakOff(e);
+            abort(e);
             return;
         }
         requestsMax = Math.min(config.requestsInFlightMax(), hello.requestsMax());
         bytesMax = Math.min(config.bytesInFlightMax(), hello.bytesMax());
         bodyBytesMax = hello.bodyBytesMax();
-        owner.ready(this, channel.roundTripNanos(System.nanoTime() - helloNanos));
+        owner.onReady(this, channel.roundTripNanos(System.nanoTime() - helloNanos));
     }
 
     private boolean isReady() {
         return version > 0;
     }
 
-    private void answer(Frame frame) {
+    private void onResponse(Frame frame) {
         Request<?> request = inFlight.get(frame.requestId());
         if (request == null) {
             if (frame.requestId() > lastRequestId) {
-                breakOff(new ShardException(ShardFailure.PROTOCOL, "response to an unknown request"));
+                abort(new ShardException(ShardFailure.PROTOCOL, "response to an unknown request"));
             }
             return;
         }
@@ -153,7 +153,7 @@ final class ClientLink {
 
     private void fail(Frame.Failed failed) {
         if (failed.failure() == ShardFailure.BUSY && failed.retryAfterMs() > 0) {
-            owner.holdBack(failed.retryAfterMs());
+            owner.pauseSending(failed.retryAfterMs());
         }
         end(
                 failed.requestId(),
@@ -171,30 +171,30 @@ final class ClientLink {
     private void end(Request<?> request, @Nullable ShardException failure) {
         inFlight.remove(request.id);
         bytesInFlight -= request.costBytes;
-        owner.conclude(request, failure);
+        owner.complete(request, failure);
         if (request.lane != null) {
             request.lane.finish();
         }
-        if (isWorn() && inFlight.isEmpty()) {
-            breakOff(new ShardException(ShardFailure.UNAVAILABLE, "connection reached its request limit"));
+        if (isExhausted() && inFlight.isEmpty()) {
+            abort(new ShardException(ShardFailure.UNAVAILABLE, "connection reached its request limit"));
         }
     }
 
     /**
  * Returns whether this QUIC connection has reached its request limit. It is replaced once it is idle.
  */
-    private boolean isWorn() {
-        return control != null && control.isOfOneRequest() && lastRequestId >= quicRequestsMax;
+    private boolean isExhausted() {
+        return control != null && control.isSingleRequest() && lastRequestId >= quicRequestsMax;
     }
 
     /**
  * Returns whether the connection has capacity to start the request now.
  */
     boolean fits(Request<?> request) {
-        if (cause != null || isWorn()) {
+        if (cause != null || isExhausted()) {
             return false; // closing, or about to
         }
-        return channel.hasRoom()
+        return channel.canOpenLane()
                 && (inFlight.isEmpty()
                         || (inFlight.size() < requestsMax
                                 && bytesInFlight + request.costBytes <= bytesMax));
@@ -209,7 +209,7 @@ final class ClientLink {
             end(
                     request,
                     new ShardException(
-                            ShardFailure.REFUSED,
+                            ShardFailure.REJECTED,
                             "%s uses protocol version %d, which does not support this request".formatted(expected, version)));
             return;
         }
@@ -225,8 +225,8 @@ final class ClientLink {
             lane.pump().limitFrames(bodyBytesMax);
             if (inFlight.get(request.id) == request) {
                 request.lane = lane;
-                if (request.trace != null && version >= VERSION_OF_TRACES) {
-                    lane.say(new Frame.Trace(request.id, request.trace));
+                if (request.trace != null && version >= TRACE_VERSION_MIN) {
+                    lane.send(new Frame.Trace(request.id, request.trace));
                 }
                 request.begin(lane);
             } else {
@@ -237,7 +237,7 @@ final class ClientLink {
 
     private static void cancel(Request<?> request) {
         if (request.lane != null) {
-            request.lane.say(new Frame.Cancel(request.id));
+            request.lane.send(new Frame.Cancel(request.id));
         }
     }
 
@@ -250,9 +250,9 @@ final class ClientLink {
         }
         boolean silent = readNanos - request.startedNanos < 0;
         cancel(request);
-        if (failure.failure() == ShardFailure.TIMEOUT && (silent || request.unsent())) {
+        if (failure.failure() == ShardFailure.TIMEOUT && (silent || request.hasUnsentBytes())) {
             end(request, failure);
-            breakOff(
+            abort(
                     new ShardException(
                             ShardFailure.UNAVAILABLE, "the node has been unresponsive for too long"));
         } else {
@@ -261,14 +261,14 @@ final class ClientLink {
         return true;
     }
 
-    boolean idle() {
+    boolean isIdle() {
         return inFlight.isEmpty();
     }
 
     /**
  * Closes the connection and fails all of its requests.
  */
-    void breakOff(ShardException failure) {
+    void abort(ShardException failure) {
         if (cause == null) {
             cause = failure;
         }
@@ -278,22 +278,22 @@ final class ClientLink {
     /**
  * Closes the connection if HELLO has not arrived, so that a silent peer cannot block requests forever.
  */
-    void breakOffUnlessReady() {
+    void abortUnlessReady() {
         if (!isReady()) {
-            breakOff(new ShardException(ShardFailure.UNAVAILABLE, "timed out waiting for HELLO"));
+            abort(new ShardException(ShardFailure.UNAVAILABLE, "timed out waiting for HELLO"));
         }
     }
 
     /**
  * Starts queued requests after capacity may have become available.
  */
-    void roomChanged() {
+    void onCapacityChanged() {
         owner.drain();
     }
 
-    void laneBroke(FrameLane lane, Throwable broken) {
-        if (!lane.isOfOneRequest() || lane == control) {
-            breakOff(new ShardException(ShardFailure.UNAVAILABLE, broken.toString()));
+    void onLaneError(FrameLane lane, Throwable error) {
+        if (!lane.isSingleRequest() || lane == control) {
+            abort(new ShardException(ShardFailure.UNAVAILABLE, error.toString()));
         } else {
             lane.abort();
         }
@@ -302,13 +302,13 @@ final class ClientLink {
     /**
  * Handles a closed lane, which ends the connection over TCP and a single request over QUIC.
  */
-    void laneClosed(FrameLane lane) {
-        if (!lane.isOfOneRequest()) {
-            closed();
+    void onLaneClosed(FrameLane lane) {
+        if (!lane.isSingleRequest()) {
+            onClosed();
             return;
         }
         if (lane == control) {
-            breakOff(new ShardException(ShardFailure.UNAVAILABLE, "the node closed the connection"));
+            abort(new ShardException(ShardFailure.UNAVAILABLE, "the node closed the connection"));
             return;
         }
         for (Request<?> request : List.copyOf(inFlight.values())) {
@@ -321,7 +321,7 @@ final class ClientLink {
     /**
  * Fails all in-flight requests after the underlying channel has closed.
  */
-    void closed() {
+    void onClosed() {
         if (closed) {
             return;
         }
@@ -333,7 +333,7 @@ final class ClientLink {
         cause = failure;
         boolean wasIdle = inFlight.isEmpty();
         // Notify the owner first, so that it starts no new requests on this connection.
-        owner.closed(this, failure, isReady(), wasIdle);
+        owner.onClosed(this, failure, isReady(), wasIdle);
         for (Request<?> request : List.copyOf(inFlight.values())) {
             end(request, failure);
         }

@@ -19,7 +19,7 @@ final class GetRequest extends Request<ByteBuf> {
     private final int offset;
     private final int lengthBytes;
     private @Nullable ByteBufAllocator alloc;
-    private Frame.@Nullable GetBegin head;
+    private Frame.@Nullable GetBegin getBegin;
     private @Nullable ByteBuf blocks;
 
     GetRequest(ShardId shard, int offset, int lengthBytes) {
@@ -37,18 +37,18 @@ final class GetRequest extends Request<ByteBuf> {
     @Override
     void begin(FrameLane on) {
         alloc = on.alloc();
-        on.say(new Frame.Get(id, shard, offset, lengthBytes));
+        on.send(new Frame.Get(id, shard, offset, lengthBytes));
     }
 
     @Override
     boolean accept(Frame frame) {
-        if (frame instanceof Frame.GetBegin begin && head == null && alloc != null) {
+        if (frame instanceof Frame.GetBegin begin && getBegin == null && alloc != null) {
             if (begin.firstBlock() != ShardSlice.firstBlockOf(offset)
                     || begin.lengthBytes() > costBytes
                     || begin.lengthBytes() < bytesNeeded()) {
                 throw new ShardException(ShardFailure.PROTOCOL, "blocks outside the range");
             }
-            head = begin;
+            getBegin = begin;
             blocks = alloc.directBuffer(begin.lengthBytes(), begin.lengthBytes());
             return begin.lengthBytes() == 0;
         }
@@ -70,10 +70,10 @@ final class GetRequest extends Request<ByteBuf> {
     }
 
     @Override
-    void conclude(@Nullable ShardException cause) {
+    void complete(@Nullable ShardException cause) {
         ByteBuf received = blocks;
         blocks = null;
-        if (cause != null || received == null || head == null) {
+        if (cause != null || received == null || getBegin == null) {
             if (received != null) {
                 received.release();
             }
@@ -81,7 +81,7 @@ final class GetRequest extends Request<ByteBuf> {
                     cause != null ? cause : new ShardException(ShardFailure.PROTOCOL, "no blocks"));
             return;
         }
-        ShardSlice slice = new ShardSlice(received, head.firstBlock(), head.crcs().values());
+        ShardSlice slice = new ShardSlice(received, getBegin.firstBlock(), getBegin.crcs().values());
         try {
             slice.verify();
         } catch (ShardException e) {
@@ -90,7 +90,7 @@ final class GetRequest extends Request<ByteBuf> {
                     new ShardException(e.failure(), "shard " + shard + ": " + e.reason()));
             return;
         }
-        ByteBuf range = slice.cut(offset, lengthBytes);
+        ByteBuf range = slice.extractRange(offset, lengthBytes);
         if (!future.complete(range)) {
             range.release(); // The caller cancelled the future.
         }

@@ -36,12 +36,12 @@ final class LaneReader extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        link.laneClosed(lane);
+        link.onLaneClosed(lane);
         lane.pump().close();
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable broken) {
-        link.laneBroke(lane, broken);
+        link.onLaneError(lane, broken);
     }
 }

@@ -11,7 +11,7 @@ interface LinkChannel {
     /**
  * Returns whether a lane can be opened for a request now.
  */
-    boolean hasRoom();
+    boolean canOpenLane();
 
     /**
  * Opens a lane for a request. The callback receives the lane or the failure, possibly synchronously.

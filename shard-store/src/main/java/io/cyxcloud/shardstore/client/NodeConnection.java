@@ -31,7 +31,7 @@ final class NodeConnection {
     private static final int QUIC_DOUBLINGS_MAX = 6;
 
     private final NodeId node;
-    private final NodeEndpoint at;
+    private final NodeEndpoint endpoint;
     private final ShardClientConfig config;
     private final TransportConfig transport;
     private final PeerCredentials credentials;
@@ -50,18 +50,18 @@ final class NodeConnection {
     private int backoffMs;
     private long retryNanos = System.nanoTime();
     private long quicBlockedUntilNanos = System.nanoTime();
-    private long holdBackUntilNanos = System.nanoTime();
+    private long pausedUntilNanos = System.nanoTime();
     private long roundTripNanos = TransportChoice.UNMEASURED;
 
     NodeConnection(
             NodeId node,
-            NodeEndpoint at,
+            NodeEndpoint endpoint,
             ShardClientConfig config,
             TransportConfig transport,
             PeerCredentials credentials,
             NetThreads threads) {
         this.node = node;
-        this.at = at;
+        this.endpoint = endpoint;
         this.config = config;
         this.transport = transport;
         this.credentials = credentials;
@@ -76,7 +76,7 @@ final class NodeConnection {
         int limit = config.requestsInFlightMax() + config.requestsWaitingMax();
         if (admitted.incrementAndGet() > limit) {
             admitted.decrementAndGet();
-            request.conclude(
+            request.complete(
                     new ShardException(
                             ShardFailure.BUSY, "too many requests are queued for node " + node));
             return;
@@ -85,23 +85,23 @@ final class NodeConnection {
             loop.execute(() -> enqueue(request));
         } catch (RejectedExecutionException e) {
             admitted.decrementAndGet();
-            request.conclude(unavailable("client is closed"));
+            request.complete(unavailable("client is closed"));
         }
     }
 
     private void enqueue(Request<?> request) {
         if (closed) {
-            conclude(request, unavailable("client is closed"));
+            complete(request, unavailable("client is closed"));
             return;
         }
         if (link == null && !connecting && retryNanos - System.nanoTime() > 0) {
             long waitNanos = retryNanos - System.nanoTime();
             int waitMs = 1 + (int) Math.max(0, TimeUnit.NANOSECONDS.toMillis(waitNanos));
-            conclude(
+            complete(
                     request,
                     new ShardException(
                             ShardFailure.UNAVAILABLE,
-                            "node " + node + " at " + at + " could not be reached",
+                            "node " + node + " at " + endpoint + " could not be reached",
                             waitMs,
                             null));
             return;
@@ -109,13 +109,13 @@ final class NodeConnection {
         stopIdleTimer();
         request.timer =
                 loop.schedule(
-                        () -> giveUp(request, ShardFailure.TIMEOUT, "request timed out"),
+                        () -> abandon(request, ShardFailure.TIMEOUT, "request timed out"),
                         config.requestTimeoutMs(),
                         TimeUnit.MILLISECONDS);
         var _ =
                 request.future.whenComplete((_, _) -> {
                     if (request.future.isCancelled()) {
-                        withdraw(request);
+                        onCancelled(request);
                     }
                 });
         waiting.add(request);
@@ -127,30 +127,30 @@ final class NodeConnection {
 
     private boolean prefersQuic() {
         boolean works =
-                PeerCredentials.speaksQuic() && quicBlockedUntilNanos - System.nanoTime() <= 0;
-        return TransportChoice.quic(
-                transport.mode(), transport.place().apply(node), roundTripNanos, works);
+                PeerCredentials.isQuicAvailable() && quicBlockedUntilNanos - System.nanoTime() <= 0;
+        return TransportChoice.useQuic(
+                transport.mode(), transport.locality().apply(node), roundTripNanos, works);
     }
 
     /**
  * Abandons a request whose future the caller cancelled.
  */
-    private void withdraw(Request<?> request) {
+    private void onCancelled(Request<?> request) {
         try {
-            loop.execute(() -> giveUp(request, ShardFailure.REFUSED, "cancelled"));
+            loop.execute(() -> abandon(request, ShardFailure.REJECTED, "cancelled"));
         } catch (RejectedExecutionException e) {
             // The event loop has stopped, and closing its channel has completed every request.
         }
     }
 
-    private void giveUp(Request<?> request, ShardFailure failure, String why) {
-        if (request.concluded) {
+    private void abandon(Request<?> request, ShardFailure failure, String reason) {
+        if (request.completed) {
             return;
         }
-        ShardException cause = new ShardException(failure, "node " + node + ": " + why);
+        ShardException cause = new ShardException(failure, "node " + node + ": " + reason);
         if (link == null || !link.abandon(request, cause)) {
             waiting.remove(request);
-            conclude(request, cause);
+            complete(request, cause);
         }
     }
 
@@ -158,7 +158,7 @@ final class NodeConnection {
  * Starts as many queued requests as the connection has capacity for.
  */
     void drain() {
-        if (draining || link == null || holdBackUntilNanos - System.nanoTime() > 0) {
+        if (draining || link == null || pausedUntilNanos - System.nanoTime() > 0) {
             return;
         }
         draining = true; // Guards against reentry, because completing a request calls this method.
@@ -174,13 +174,13 @@ final class NodeConnection {
     /**
  * Completes a request that is no longer queued or in flight.
  */
-    void conclude(Request<?> request, @Nullable ShardException failure) {
-        request.concluded = true;
+    void complete(Request<?> request, @Nullable ShardException failure) {
+        request.completed = true;
         if (request.timer != null) {
             request.timer.cancel(false);
         }
         admitted.decrementAndGet();
-        request.conclude(failure);
+        request.complete(failure);
         drain();
         startIdleTimer();
     }
@@ -188,9 +188,9 @@ final class NodeConnection {
     /**
  * Stops sending new requests for the given time because the node is busy.
  */
-    void holdBack(int ms) {
+    void pauseSending(int ms) {
         int waitMs = Math.min(ms, config.backoffMsMax());
-        holdBackUntilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs);
+        pausedUntilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs);
         var _ = loop.schedule(this::drain, waitMs + 1L, TimeUnit.MILLISECONDS);
     }
 
@@ -198,15 +198,15 @@ final class NodeConnection {
         connecting = true;
         dialsQuic = quic;
         if (quic) {
-            QuicDialer.dial(this, loop, this::notConnected);
+            QuicDialer.dial(this, loop, this::onConnectFailed);
         } else {
-            TcpDialer.dial(this, loop, this::notConnected);
+            TcpDialer.dial(this, loop, this::onConnectFailed);
         }
     }
 
-    private void notConnected(Throwable cause) {
+    private void onConnectFailed(Throwable cause) {
         if (connecting) {
-            lost(unavailable(String.valueOf(cause)), true);
+            onDisconnected(unavailable(String.valueOf(cause)), true);
         }
     }
 
@@ -217,10 +217,10 @@ final class NodeConnection {
     /**
  * Closes the link if it does not become ready within the timeout.
  */
-    void limitOpening(ClientLink opening, Channel channel) {
+    void scheduleHandshakeTimeout(ClientLink opening, Channel channel) {
         var timeout =
                 loop.schedule(
-                        opening::breakOffUnlessReady,
+                        opening::abortUnlessReady,
                         2L * config.connectTimeoutMs(),
                         TimeUnit.MILLISECONDS);
         channel.closeFuture().addListener(_ -> timeout.cancel(false));
@@ -230,8 +230,8 @@ final class NodeConnection {
         return node;
     }
 
-    NodeEndpoint at() {
-        return at;
+    NodeEndpoint endpoint() {
+        return endpoint;
     }
 
     ShardClientConfig config() {
@@ -250,7 +250,7 @@ final class NodeConnection {
         return threads;
     }
 
-    void ready(ClientLink opened, long measuredNanos) {
+    void onReady(ClientLink opened, long measuredNanos) {
         connecting = false;
         roundTripNanos = measuredNanos;
         if (quicFailed) {
@@ -262,7 +262,7 @@ final class NodeConnection {
             quicFailures = 0;
         }
         if (closed) {
-            opened.breakOff(unavailable("client is closed"));
+            opened.abort(unavailable("client is closed"));
             return;
         }
         LOG.info(
@@ -276,21 +276,21 @@ final class NodeConnection {
         startIdleTimer();
     }
 
-    void closed(ClientLink gone, ShardException cause, boolean wasReady, boolean wasIdle) {
-        if (link == gone || connecting) {
-            lost(cause, !wasReady || !wasIdle);
+    void onClosed(ClientLink closedLink, ShardException cause, boolean wasReady, boolean wasIdle) {
+        if (link == closedLink || connecting) {
+            onDisconnected(cause, !wasReady || !wasIdle);
         }
     }
 
     /**
  * Handles a closed channel or failed connect by reconnecting or by failing the queued requests.
  */
-    private void lost(ShardException cause, boolean backOff) {
-        boolean quicDidNotCome = connecting && dialsQuic;
+    private void onDisconnected(ShardException cause, boolean backOff) {
+        boolean quicConnectFailed = connecting && dialsQuic;
         link = null;
         connecting = false;
         stopIdleTimer();
-        if (quicDidNotCome && !closed && !waiting.isEmpty()) {
+        if (quicConnectFailed && !closed && !waiting.isEmpty()) {
             quicFailed = true;
             connect(false);
             return;
@@ -305,16 +305,16 @@ final class NodeConnection {
             return;
         }
         while (!waiting.isEmpty()) {
-            conclude(waiting.remove(), cause);
+            complete(waiting.remove(), cause);
         }
     }
 
     private void startIdleTimer() {
-        if (idleTimer == null && link != null && link.idle() && waiting.isEmpty()) {
+        if (idleTimer == null && link != null && link.isIdle() && waiting.isEmpty()) {
             ClientLink idle = link;
             idleTimer =
                     loop.schedule(
-                            () -> idle.breakOff(unavailable("idle")),
+                            () -> idle.abort(unavailable("idle")),
                             config.idleTimeoutMs(),
                             TimeUnit.MILLISECONDS);
         }
@@ -335,10 +335,10 @@ final class NodeConnection {
             loop.execute(() -> {
                 closed = true;
                 if (link != null) {
-                    link.breakOff(unavailable("client is closed"));
+                    link.abort(unavailable("client is closed"));
                 }
                 while (!waiting.isEmpty()) {
-                    conclude(waiting.remove(), unavailable("client is closed"));
+                    complete(waiting.remove(), unavailable("client is closed"));
                 }
             });
         } catch (RejectedExecutionException e) {
@@ -346,8 +346,8 @@ final class NodeConnection {
         }
     }
 
-    private ShardException unavailable(String why) {
+    private ShardException unavailable(String reason) {
         return new ShardException(
-                ShardFailure.UNAVAILABLE, "node " + node + " at " + at + ": " + why);
+                ShardFailure.UNAVAILABLE, "node " + node + " at " + endpoint + ": " + reason);
     }
 }

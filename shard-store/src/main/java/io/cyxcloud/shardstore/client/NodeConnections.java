@@ -11,10 +11,10 @@ import java.util.stream.IntStream;
 /**
  * The connections to one node, used round-robin. Thread-safe.
  */
-record NodeConnections(NodeEndpoint at, List<NodeConnection> members, AtomicInteger turn) {
+record NodeConnections(NodeEndpoint endpoint, List<NodeConnection> members, AtomicInteger cursor) {
     static NodeConnections to(
             NodeId node,
-            NodeEndpoint at,
+            NodeEndpoint endpoint,
             ShardClientConfig config,
             TransportConfig transport,
             PeerCredentials credentials,
@@ -23,13 +23,13 @@ record NodeConnections(NodeEndpoint at, List<NodeConnection> members, AtomicInte
                 IntStream.range(0, config.connectionsPerNode())
                         .mapToObj(_ ->
                                 new NodeConnection(
-                                        node, at, config, transport, credentials, threads))
+                                        node, endpoint, config, transport, credentials, threads))
                         .toList();
-        return new NodeConnections(at, members, new AtomicInteger());
+        return new NodeConnections(endpoint, members, new AtomicInteger());
     }
 
     NodeConnection next() {
-        return members.get(Math.floorMod(turn.getAndIncrement(), members.size()));
+        return members.get(Math.floorMod(cursor.getAndIncrement(), members.size()));
     }
 
     void close() {

@@ -32,12 +32,12 @@ final class PutRequest extends Request<Void> {
     @Override
     void begin(FrameLane on) {
         begun = true;
-        on.say(new Frame.PutBegin(id, shard, costBytes, blake3));
-        body = on.pump().send(id, payload, this::bodyOver);
+        on.send(new Frame.PutBegin(id, shard, costBytes, blake3));
+        body = on.pump().send(id, payload, this::onBodyReleased);
         on.pump().pump();
     }
 
-    private void bodyOver() {
+    private void onBodyReleased() {
         payloadReleased = true;
         completeWhenReady();
     }
@@ -51,7 +51,7 @@ final class PutRequest extends Request<Void> {
     }
 
     @Override
-    void conclude(@Nullable ShardException cause) {
+    void complete(@Nullable ShardException cause) {
         outcomeKnown = true;
         failure = cause;
         if (!begun) {
@@ -75,7 +75,7 @@ final class PutRequest extends Request<Void> {
     }
 
     @Override
-    boolean unsent() {
+    boolean hasUnsentBytes() {
         return body != null && body.inChannel();
     }
 }

@@ -37,7 +37,7 @@ final class QuicDialer {
     /**
  * UDP does not signal that a peer has died, so a connection closes after this long without traffic. The next request reconnects.
  */
-    private static final int SILENCE_MS_MAX = 10_000;
+    private static final int IDLE_TIMEOUT_MS = 10_000;
 
     private QuicDialer() {}
 
@@ -46,20 +46,20 @@ final class QuicDialer {
  * @param failed called if the handshake does not complete in time; the link reports later failures
  */
     static void dial(NodeConnection owner, EventLoop loop, Consumer<Throwable> failed) {
-        InetSocketAddress node = new InetSocketAddress(owner.at().host(), owner.at().port());
+        InetSocketAddress node = new InetSocketAddress(owner.endpoint().host(), owner.endpoint().port());
         if (node.isUnresolved()) {
-            failed.accept(new java.net.UnknownHostException(owner.at().host()));
+            failed.accept(new java.net.UnknownHostException(owner.endpoint().host()));
             return;
         }
         int datagramBytes =
-                DatagramSizes.towards(node.getAddress(), owner.transport().datagramBytes());
+                DatagramSizes.forAddress(node.getAddress(), owner.transport().datagramBytes());
         Bootstrap socket = new Bootstrap().group(loop);
-        QuicSetup.socket(socket, owner.threads());
+        QuicSetup.configureSocket(socket, owner.threads());
         QuicClientCodecBuilder codec =
                 new QuicClientCodecBuilder()
                         .sslEngineProvider(quic -> owner.credentials().newQuicEngine(quic.alloc()))
-                        .maxIdleTimeout(SILENCE_MS_MAX, TimeUnit.MILLISECONDS);
-        QuicSetup.transport(codec, datagramBytes);
+                        .maxIdleTimeout(IDLE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        QuicSetup.configureTransport(codec, datagramBytes);
         socket.handler(codec.build())
                 .bind(new InetSocketAddress(0))
                 .addListener(bound -> {
@@ -84,14 +84,14 @@ final class QuicDialer {
                         owner.transport().quicHandshakeTimeoutMs())
                 .option(
                         QuicChannelOption.SEGMENTED_DATAGRAM_PACKET_ALLOCATOR,
-                        QuicSetup.segments(datagramBytes))
+                        QuicSetup.segmentAllocator(datagramBytes))
                 .handler(new ChannelInboundHandlerAdapter())
                 .streamHandler(new ChannelInboundHandlerAdapter())
                 .remoteAddress(node)
                 .connect()
                 .addListener(connected -> {
                     if (connected.isSuccess()) {
-                        opened(owner, (QuicChannel) connected.getNow(), datagramBytes);
+                        onConnected(owner, (QuicChannel) connected.getNow(), datagramBytes);
                     } else {
                         var _ = udp.close();
                         failed.accept(connected.cause());
@@ -99,23 +99,23 @@ final class QuicDialer {
                 });
     }
 
-    private static void opened(NodeConnection owner, QuicChannel quic, int datagramBytes) {
-        QuicSetup.segmentsFor(quic, datagramBytes);
+    private static void onConnected(NodeConnection owner, QuicChannel quic, int datagramBytes) {
+        QuicSetup.adjustSegmentsToPeer(quic, datagramBytes);
         Streams streams = new Streams(quic);
         ClientLink link = owner.newLink(streams);
         streams.link = link;
-        quic.pipeline().addLast(new Watch(link));
+        quic.pipeline().addLast(new ConnectionEventHandler(link));
         Channel udp = quic.parent();
         quic.closeFuture()
                 .addListener(_ -> {
-                    link.closed();
+                    link.onClosed();
                     var _ = udp.close();
                 });
-        owner.limitOpening(link, quic);
+        owner.scheduleHandshakeTimeout(link, quic);
         streams.open((lane, failure) -> {
             SSLEngine engine = quic.sslEngine();
             if (lane == null || engine == null) {
-                link.breakOff(
+                link.abort(
                         new ShardException(ShardFailure.UNAVAILABLE, "cannot open a stream: " + failure));
             } else {
                 link.begin(engine.getSession(), lane);
@@ -135,7 +135,7 @@ final class QuicDialer {
         }
 
         @Override
-        public boolean hasRoom() {
+        public boolean canOpenLane() {
             return quic.isActive() && quic.peerAllowedStreams(QuicStreamType.BIDIRECTIONAL) > 0;
         }
 
@@ -176,19 +176,19 @@ final class QuicDialer {
     /**
  * Handles connection-level QUIC events.
  */
-    private static final class Watch extends ChannelInboundHandlerAdapter {
+    private static final class ConnectionEventHandler extends ChannelInboundHandlerAdapter {
         private final ClientLink link;
 
-        private Watch(ClientLink link) {
+        private ConnectionEventHandler(ClientLink link) {
             this.link = link;
         }
 
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             if (event instanceof QuicStreamLimitChangedEvent) {
-                link.roomChanged();
+                link.onCapacityChanged();
             } else if (event instanceof QuicConnectionCloseEvent close) {
-                link.breakOff(
+                link.abort(
                         new ShardException(
                                 close.isApplicationClose()
                                         ? ShardFailure.ofCode(close.error())
@@ -200,7 +200,7 @@ final class QuicDialer {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable broken) {
-            link.breakOff(new ShardException(ShardFailure.UNAVAILABLE, broken.toString()));
+            link.abort(new ShardException(ShardFailure.UNAVAILABLE, broken.toString()));
         }
     }
 }

@@ -10,9 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client call. After submission it is confined to its connection's event loop. {@link #conclude} is called exactly once to release buffers and complete the future.
+ * One client call. After submission it is confined to its connection's event loop. {@link #complete} is called exactly once to release buffers and complete the future.
  */
-abstract sealed class Request<T> permits PutRequest, GetRequest, AskRequest {
+abstract sealed class Request<T> permits PutRequest, GetRequest, UnaryRequest {
     final CompletableFuture<T> future = new CompletableFuture<>();
 
     /**
@@ -27,7 +27,7 @@ abstract sealed class Request<T> permits PutRequest, GetRequest, AskRequest {
 
     long id;
     long startedNanos;
-    boolean concluded;
+    boolean completed;
 
     /**
  * The request's lane, or null until one is assigned.
@@ -60,12 +60,12 @@ abstract sealed class Request<T> permits PutRequest, GetRequest, AskRequest {
     /**
  * Completes the future, successfully if {@code failure} is null. Called once.
  */
-    abstract void conclude(@Nullable ShardException failure);
+    abstract void complete(@Nullable ShardException failure);
 
     /**
  * Returns whether request bytes are still stuck in the channel because the peer is not reading.
  */
-    boolean unsent() {
+    boolean hasUnsentBytes() {
         return false;
     }
 

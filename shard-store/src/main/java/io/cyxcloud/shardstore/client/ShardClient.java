@@ -30,7 +30,7 @@ public final class ShardClient implements AutoCloseable {
     /**
  * The protocol version that added delete, list, verify and health.
  */
-    private static final int VERSION_SECOND = 2;
+    private static final int ADMIN_VERSION_MIN = 2;
 
     private final ShardClientConfig config;
     private final TransportConfig transport;
@@ -89,42 +89,42 @@ public final class ShardClient implements AutoCloseable {
  * @param blake3 hash of the payload; the node responds with CORRUPT on a mismatch
  */
     public CompletableFuture<Void> put(
-            NodeId node, NodeEndpoint at, ShardId id, ByteBuf payload, Bytes blake3) {
+            NodeId node, NodeEndpoint endpoint, ShardId id, ByteBuf payload, Bytes blake3) {
         if (payload.readableBytes() > ShardLimits.SHARD_SIZE_BYTES_MAX
                 || blake3.size() != ShardLimits.HASH_SIZE_BYTES) {
             int length = payload.readableBytes();
             payload.release();
             return CompletableFuture.failedFuture(
                     new ShardException(
-                            ShardFailure.REFUSED,
+                            ShardFailure.REJECTED,
                             "invalid shard or hash size: " + length + " and " + blake3.size() + " bytes"));
         }
-        return submit(node, at, new PutRequest(id, payload, blake3));
+        return submit(node, endpoint, new PutRequest(id, payload, blake3));
     }
 
     /**
  * Reads a range and verifies it against the shard's stored block checksums. The caller releases the buffer. Fails with REFUSED if the range is outside the shard.
  */
     public CompletableFuture<ByteBuf> get(
-            NodeId node, NodeEndpoint at, ShardId id, int offset, int lengthBytes) {
+            NodeId node, NodeEndpoint endpoint, ShardId id, int offset, int lengthBytes) {
         if (offset < 0
                 || lengthBytes < 0
                 || (long) offset + lengthBytes > ShardLimits.SHARD_SIZE_BYTES_MAX) {
             return CompletableFuture.failedFuture(
                     new ShardException(
-                            ShardFailure.REFUSED, "invalid range " + offset + "+" + lengthBytes));
+                            ShardFailure.REJECTED, "invalid range " + offset + "+" + lengthBytes));
         }
-        return submit(node, at, new GetRequest(id, offset, lengthBytes));
+        return submit(node, endpoint, new GetRequest(id, offset, lengthBytes));
     }
 
     /**
  * Returns a shard's size and hash. Fails with NOT_FOUND if the node does not hold the shard.
  */
-    public CompletableFuture<ShardStat> stat(NodeId node, NodeEndpoint at, ShardId id) {
+    public CompletableFuture<ShardStat> stat(NodeId node, NodeEndpoint endpoint, ShardId id) {
         return submit(
                 node,
-                at,
-                new AskRequest<>(
+                endpoint,
+                new UnaryRequest<>(
                         Frame.Hello.VERSION_FIRST,
                         request -> new Frame.Stat(request, id),
                         Frame.StatOk.class,
@@ -134,42 +134,42 @@ public final class ShardClient implements AutoCloseable {
     /**
  * Checks that the node responds.
  */
-    public CompletableFuture<Void> ping(NodeId node, NodeEndpoint at) {
+    public CompletableFuture<Void> ping(NodeId node, NodeEndpoint endpoint) {
         return submit(
                 node,
-                at,
-                new AskRequest<>(
+                endpoint,
+                new UnaryRequest<>(
                         Frame.Hello.VERSION_FIRST,
                         Frame.Ping::new,
                         Frame.Pong.class,
-                        ShardClient::nothing));
+                        ShardClient::toVoid));
     }
 
     /**
  * Deletes a shard. Completes when the deletion is durable or the shard does not exist. Fails with REFUSED unless this process has the placement, repair or operator role.
  */
-    public CompletableFuture<Void> delete(NodeId node, NodeEndpoint at, ShardId id) {
+    public CompletableFuture<Void> delete(NodeId node, NodeEndpoint endpoint, ShardId id) {
         return submit(
                 node,
-                at,
-                new AskRequest<>(
-                        VERSION_SECOND,
+                endpoint,
+                new UnaryRequest<>(
+                        ADMIN_VERSION_MIN,
                         request -> new Frame.Delete(request, id),
                         Frame.DeleteOk.class,
-                        ShardClient::nothing));
+                        ShardClient::toVoid));
     }
 
     /**
- * Lists one page of the node's shards in a range. Continue with {@link ShardRange#behind} while more pages remain. Concurrent puts and deletes may or may not be reflected.
+ * Lists one page of the node's shards in a range. Continue with {@link ShardRange#resumeAfter} while more pages remain. Concurrent puts and deletes may or may not be reflected.
  * @param countMax 1 to {@link ShardLimits#PAGE_SHARDS_MAX}
  */
     public CompletableFuture<ShardPage> list(
-            NodeId node, NodeEndpoint at, ShardRange range, int countMax) {
+            NodeId node, NodeEndpoint endpoint, ShardRange range, int countMax) {
         return submit(
                 node,
-                at,
-                new AskRequest<>(
-                        VERSION_SECOND,
+                endpoint,
+                new UnaryRequest<>(
+                        ADMIN_VERSION_MIN,
                         request -> new Frame.ListShards(request, range, countMax),
                         Frame.ListPage.class,
                         Frame.ListPage::page));
@@ -178,12 +178,12 @@ public final class ShardClient implements AutoCloseable {
     /**
  * Makes the node read a shard from disk and verify its checksums and hash. Fails with CORRUPT on a mismatch and NOT_FOUND if the shard is absent.
  */
-    public CompletableFuture<ShardStat> verify(NodeId node, NodeEndpoint at, ShardId id) {
+    public CompletableFuture<ShardStat> verify(NodeId node, NodeEndpoint endpoint, ShardId id) {
         return submit(
                 node,
-                at,
-                new AskRequest<>(
-                        VERSION_SECOND,
+                endpoint,
+                new UnaryRequest<>(
+                        ADMIN_VERSION_MIN,
                         request -> new Frame.Verify(request, id),
                         Frame.StatOk.class,
                         Frame.StatOk::stat));
@@ -192,46 +192,46 @@ public final class ShardClient implements AutoCloseable {
     /**
  * Returns the node's own health report.
  */
-    public CompletableFuture<NodeReport> health(NodeId node, NodeEndpoint at) {
+    public CompletableFuture<NodeReport> health(NodeId node, NodeEndpoint endpoint) {
         return submit(
                 node,
-                at,
-                new AskRequest<>(
-                        VERSION_SECOND,
+                endpoint,
+                new UnaryRequest<>(
+                        ADMIN_VERSION_MIN,
                         Frame.Health::new,
                         Frame.HealthOk.class,
                         Frame.HealthOk::health));
     }
 
     @SuppressWarnings("NullAway") // A future of Void completes with null.
-    private static Void nothing(Frame answer) {
+    private static Void toVoid(Frame response) {
         return null;
     }
 
-    private <T> CompletableFuture<T> submit(NodeId node, NodeEndpoint at, Request<T> request) {
+    private <T> CompletableFuture<T> submit(NodeId node, NodeEndpoint endpoint, Request<T> request) {
         NodeConnections connections = nodes.get(node);
-        if (connections == null || !connections.at().equals(at)) {
+        if (connections == null || !connections.endpoint().equals(endpoint)) {
             if (closed || (connections == null && nodes.size() >= config.nodesMax())) {
-                request.conclude(
+                request.complete(
                         new ShardException(
                                 closed ? ShardFailure.UNAVAILABLE : ShardFailure.BUSY,
                                 closed ? "client is closed" : "too many nodes"));
                 return request.future;
             }
-            connections = nodes.compute(node, (_, old) -> opened(node, at, old));
+            connections = nodes.compute(node, (_, old) -> connectionsFor(node, endpoint, old));
         }
         connections.next().submit(request);
         return request.future;
     }
 
-    private NodeConnections opened(NodeId node, NodeEndpoint at, @Nullable NodeConnections old) {
-        if (old != null && old.at().equals(at)) {
+    private NodeConnections connectionsFor(NodeId node, NodeEndpoint endpoint, @Nullable NodeConnections old) {
+        if (old != null && old.endpoint().equals(endpoint)) {
             return old;
         }
         if (old != null) {
             old.close(); // The node's endpoint has changed.
         }
-        return NodeConnections.to(node, at, config, transport, credentials, threads);
+        return NodeConnections.to(node, endpoint, config, transport, credentials, threads);
     }
 
     /**

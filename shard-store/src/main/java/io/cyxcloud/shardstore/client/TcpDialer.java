@@ -54,7 +54,7 @@ final class TcpDialer {
                                 open(owner, channel);
                             }
                         })
-                .connect(new InetSocketAddress(owner.at().host(), owner.at().port()))
+                .connect(new InetSocketAddress(owner.endpoint().host(), owner.endpoint().port()))
                 .addListener(connected -> {
                     if (!connected.isSuccess()) {
                         failed.accept(connected.cause());
@@ -63,19 +63,19 @@ final class TcpDialer {
     }
 
     private static void open(NodeConnection owner, Channel channel) {
-        SslHandler secure =
+        SslHandler ssl =
                 owner.credentials().newHandler(channel.alloc(), ServerName.of(owner.node()));
-        secure.setHandshakeTimeoutMillis(owner.config().connectTimeoutMs());
-        secure.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MS);
+        ssl.setHandshakeTimeoutMillis(owner.config().connectTimeoutMs());
+        ssl.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MS);
         FrameLane lane = FrameLane.ofConnection(channel);
         ClientLink link = owner.newLink(new OneLane(channel, lane));
         channel.pipeline()
-                .addLast(secure)
+                .addLast(ssl)
                 .addLast(new FrameDecoder())
                 .addLast(ENCODER)
-                .addLast(new Handshake(secure, link, lane))
+                .addLast(new Handshake(ssl, link, lane))
                 .addLast(new LaneReader(link, lane));
-        owner.limitOpening(link, channel);
+        owner.scheduleHandshakeTimeout(link, channel);
     }
 
     /**
@@ -83,7 +83,7 @@ final class TcpDialer {
  */
     private record OneLane(Channel channel, FrameLane lane) implements LinkChannel {
         @Override
-        public boolean hasRoom() {
+        public boolean canOpenLane() {
             return true;
         }
 
@@ -111,12 +111,12 @@ final class TcpDialer {
     }
 
     private static final class Handshake extends ChannelInboundHandlerAdapter {
-        private final SslHandler secure;
+        private final SslHandler ssl;
         private final ClientLink link;
         private final FrameLane lane;
 
-        private Handshake(SslHandler secure, ClientLink link, FrameLane lane) {
-            this.secure = secure;
+        private Handshake(SslHandler ssl, ClientLink link, FrameLane lane) {
+            this.ssl = ssl;
             this.link = link;
             this.lane = lane;
         }
@@ -125,9 +125,9 @@ final class TcpDialer {
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             if (event instanceof SslHandshakeCompletionEvent handshake) {
                 if (handshake.isSuccess()) {
-                    link.begin(secure.engine().getSession(), lane);
+                    link.begin(ssl.engine().getSession(), lane);
                 } else {
-                    link.breakOff(
+                    link.abort(
                             new ShardException(
                                     ShardFailure.UNAVAILABLE, "TLS: " + handshake.cause()));
                 }

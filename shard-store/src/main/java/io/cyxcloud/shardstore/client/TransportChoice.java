@@ -1,6 +1,6 @@
 package io.cyxcloud.shardstore.client;
 
-import io.cyxcloud.shardstore.client.TransportConfig.Place;
+import io.cyxcloud.shardstore.client.TransportConfig.Locality;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -24,7 +24,7 @@ final class TransportChoice {
  * @param roundTripNanos round-trip time of the last connection, or {@link #UNMEASURED}
  * @param quicWorks false if the native library is missing, or for a while after only TCP succeeded
  */
-    static boolean quic(Transport mode, Place place, long roundTripNanos, boolean quicWorks) {
+    static boolean useQuic(Transport mode, Locality place, long roundTripNanos, boolean quicWorks) {
         if (!quicWorks) {
             return false;
         }
@@ -33,8 +33,8 @@ final class TransportChoice {
             case QUIC -> true;
             case AUTO ->
                     switch (place) {
-                        case HERE -> false;
-                        case ELSEWHERE ->
+                        case LOCAL -> false;
+                        case REMOTE ->
                                 roundTripNanos == UNMEASURED
                                         || roundTripNanos >= LONG_ROUND_TRIP_NANOS;
                         case UNKNOWN -> roundTripNanos >= LONG_ROUND_TRIP_NANOS;

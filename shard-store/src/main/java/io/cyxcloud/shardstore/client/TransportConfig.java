@@ -8,7 +8,7 @@ import java.util.function.Function;
 /**
  * Controls how a client chooses and uses transports.
  * @param mode the transport selection policy
- * @param place returns a node's locality relative to this process; called on event loops and must not block
+ * @param locality returns a node's locality relative to this process; called on event loops and must not block
  * @param datagramBytes UDP payload size that the network supports, 1,200 to 16,000; loopback uses the maximum
  * @param quicHandshakeTimeoutMs time after which UDP is treated as blocked and TCP is tried
  * @param quicRetryMs time before QUIC is retried for a node that was reachable only over TCP
@@ -17,7 +17,7 @@ import java.util.function.Function;
  */
 public record TransportConfig(
         Transport mode,
-        Function<NodeId, Place> place,
+        Function<NodeId, Locality> locality,
         int datagramBytes,
         int quicHandshakeTimeoutMs,
         int quicRetryMs,
@@ -34,13 +34,13 @@ public record TransportConfig(
     /**
  * A node's location relative to the client.
  */
-    public enum Place {
+    public enum Locality {
         /** In the same datacenter. */
-        HERE,
+        LOCAL,
         /**
  * In another datacenter.
  */
-        ELSEWHERE,
+        REMOTE,
         /**
  * Not known; the round-trip time decides.
  */
@@ -54,7 +54,7 @@ public record TransportConfig(
                     "QUIC handshake %d ms, retry %d ms: expected at least 1"
                             .formatted(quicHandshakeTimeoutMs, quicRetryMs));
         }
-        if (versionMax < Frame.Hello.VERSION_FIRST || versionMax > Frame.Hello.VERSION_NOW) {
+        if (versionMax < Frame.Hello.VERSION_FIRST || versionMax > Frame.Hello.VERSION_CURRENT) {
             throw new IllegalArgumentException("unsupported protocol version " + versionMax);
         }
         if (quicRequestsMax < 1) {
@@ -66,21 +66,21 @@ public record TransportConfig(
  * Returns the defaults for a mode when node locations are unknown.
  */
     public static TransportConfig of(Transport mode) {
-        return of(mode, DatagramSizes.DEFAULT_BYTES, _ -> Place.UNKNOWN);
+        return of(mode, DatagramSizes.DEFAULT_BYTES, _ -> Locality.UNKNOWN);
     }
 
     /**
  * Returns a configuration with the default timeouts.
  */
     public static TransportConfig of(
-            Transport mode, int datagramBytes, Function<NodeId, Place> place) {
+            Transport mode, int datagramBytes, Function<NodeId, Locality> locality) {
         return new TransportConfig(
                 mode,
-                place,
+                locality,
                 datagramBytes,
                 HANDSHAKE_TIMEOUT_MS,
                 RETRY_MS,
-                Frame.Hello.VERSION_NOW,
+                Frame.Hello.VERSION_CURRENT,
                 QUIC_REQUESTS_MAX);
     }
 }

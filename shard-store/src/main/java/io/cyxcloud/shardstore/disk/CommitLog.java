@@ -26,7 +26,7 @@ final class CommitLog implements AutoCloseable {
  */
     private static final class Batch {
         final List<PendingRecord> written = new ArrayList<>();
-        final List<PendingRecord> already = new ArrayList<>();
+        final List<PendingRecord> noOps = new ArrayList<>();
         final IndexFold fold;
         long bytes;
 
@@ -37,34 +37,34 @@ final class CommitLog implements AutoCloseable {
 
     private final SegmentFiles files;
     private final ShardIndex index;
-    private final SegmentUse use;
+    private final SegmentUsage usage;
     private final SegmentWriter writer;
     private final EngineConfig config;
     private final EngineListener listener;
-    private final LongConsumer suspect;
-    private volatile @Nullable String fault;
+    private final LongConsumer onSuspectSegment;
+    private volatile @Nullable String readOnlyReason;
     private volatile LogPoint end;
 
     /**
  * Opens the log at its recovered end.
- * @param suspect receives each segment on which an operation failed
+ * @param onSuspectSegment receives each segment on which an operation failed
  */
     CommitLog(
             SegmentFiles files,
-            Recovery.Result found,
+            Recovery.Result recovered,
             EngineConfig config,
             EngineListener listener,
-            LongConsumer suspect)
+            LongConsumer onSuspectSegment)
             throws IOException {
         this.files = files;
-        this.index = found.index();
-        this.use = found.use();
+        this.index = recovered.index();
+        this.usage = recovered.usage();
         this.config = config;
         this.listener = listener;
-        this.suspect = suspect;
-        this.writer = new SegmentWriter(files, found.end(), config.segmentSizeBytesMax());
-        this.end = found.end();
-        use.size(end.segment(), end.offset());
+        this.onSuspectSegment = onSuspectSegment;
+        this.writer = new SegmentWriter(files, recovered.end(), config.segmentSizeBytesMax());
+        this.end = recovered.end();
+        usage.setSizeBytes(end.segment(), end.offset());
     }
 
     /**
@@ -77,16 +77,16 @@ final class CommitLog implements AutoCloseable {
     /**
  * Returns the reason that the log is read-only, or null if it is writable.
  */
-    @Nullable String fault() {
-        return fault;
+    @Nullable String readOnlyReason() {
+        return readOnlyReason;
     }
 
     /**
  * Returns the bytes still available to puts under both the capacity and the file system limit.
  */
-    long roomBytes() throws IOException {
+    long remainingBytes() throws IOException {
         return Math.min(
-                config.capacityBytes() - use.chargedBytes(),
+                config.capacityBytes() - usage.chargedBytes(),
                 files.freeBytes() - config.freeBytesMin());
     }
 
@@ -103,17 +103,17 @@ final class CommitLog implements AutoCloseable {
             if (reclaimingBytes > 0) {
                 files.ensureHeadroom(reclaimingBytes);
             }
-            long room = roomBytes();
+            long remaining = remainingBytes();
             Batch batch = newBatch();
             for (PendingRecord record : records) {
-                if (!admitted(record, batch, room)) {
+                if (!needsWrite(record, batch, remaining)) {
                     continue;
                 }
                 long bytes = batch.bytes + record.recordBytes();
                 boolean fits = writer.fits(bytes);
                 // Recovery verifies only one batch of the log's tail, so a sync must not cover more than that.
                 if (!fits || bytes > config.batchBytesMax()) {
-                    room -= batch.bytes;
+                    remaining -= batch.bytes;
                     write(batch);
                     if (!fits) {
                         roll();
@@ -127,9 +127,9 @@ final class CommitLog implements AutoCloseable {
             }
             write(batch);
         } catch (IOException e) {
-            failRest(records, broken("log write failed: " + e.getMessage(), e));
+            failUnfinished(records, handleFatalError("log write failed: " + e.getMessage(), e));
         } catch (RuntimeException e) {
-            failRest(records, broken("index or log failed: " + e.getMessage(), e));
+            failUnfinished(records, handleFatalError("index or log failed: " + e.getMessage(), e));
         }
     }
 
@@ -137,9 +137,9 @@ final class CommitLog implements AutoCloseable {
  * Marks a segment as obsolete. Its file may be deleted after the next {@link ShardIndex#flush}.
  * @return false if the segment still has live records
  */
-    synchronized boolean forget(long segment, Set<ShardId> shards, Set<ShardId> deleted) {
-        IndexFold fold = new IndexFold(index, use);
-        if (fault != null || !fold.forget(segment, shards, deleted, index.published())) {
+    synchronized boolean markObsolete(long segment, Set<ShardId> shards, Set<ShardId> deleted) {
+        IndexFold fold = new IndexFold(index, usage);
+        if (readOnlyReason != null || !fold.markObsolete(segment, shards, deleted, index.published())) {
             return false;
         }
         fold.apply(writer.end());
@@ -150,73 +150,73 @@ final class CommitLog implements AutoCloseable {
  * Seals the open segment so that it can be compacted. Does nothing if that is not possible.
  */
     synchronized void seal(long segment) {
-        if (fault != null || writer.end().segment() != segment) {
+        if (readOnlyReason != null || writer.end().segment() != segment) {
             return;
         }
         try {
             files.ensureHeadroom(0);
             roll();
         } catch (IOException | RuntimeException e) {
-            var _ = broken("could not close segment " + segment + ": " + e.getMessage(), e);
+            var _ = handleFatalError("could not close segment " + segment + ": " + e.getMessage(), e);
         }
     }
 
     /**
  * Records that the file of an obsolete segment has been deleted.
  */
-    synchronized void removed(long segment) {
+    synchronized void onSegmentDeleted(long segment) {
         IndexChanges changes = new IndexChanges();
-        changes.forgotten.put(segment, false);
+        changes.obsolete.put(segment, false);
         index.apply(changes);
     }
 
     private Batch newBatch() {
-        return new Batch(new IndexFold(index, use));
+        return new Batch(new IndexFold(index, usage));
     }
 
     private void roll() throws IOException {
         try {
             writer.roll();
         } catch (IOException e) {
-            if (DiskTrouble.isFull(e)) {
+            if (DiskErrors.isFull(e)) {
                 throw new ShardException(ShardFailure.DISK_FULL, "no space for a new segment", e);
             }
             LOG.warn("failed to close segment {}", writer.end().segment(), e);
             writer.abandon();
         }
-        begun();
+        onSegmentStarted();
     }
 
-    private void begun() {
+    private void onSegmentStarted() {
         end = writer.end();
-        use.size(end.segment(), 0);
+        usage.setSizeBytes(end.segment(), 0);
         // Recovery replays from the last index flush, so flushing here limits it to one or two segments.
         index.startFlush();
     }
 
     private void write(Batch batch) throws IOException {
         if (!batch.written.isEmpty()) {
-            List<LogPoint> places;
+            List<LogPoint> positions;
             try {
-                places = writer.append(batch.written);
+                positions = writer.append(batch.written);
             } catch (IOException e) {
-                ShardException failure = failed(e);
+                ShardException failure = recoverFromWriteFailure(e);
                 batch.written.forEach(record -> record.fail(failure));
-                batch.already.forEach(record -> record.fail(failure));
+                batch.noOps.forEach(record -> record.fail(failure));
                 return;
             }
             index(batch);
             end = writer.end();
-            use.size(end.segment(), end.offset());
-            for (int i = 0; i < places.size(); i++) {
+            usage.setSizeBytes(end.segment(), end.offset());
+            for (int i = 0; i < positions.size(); i++) {
                 PendingRecord record = batch.written.get(i);
                 if (record.purpose() != PendingRecord.Purpose.MOVE) {
-                    listener.durable(DurableChange.of(record.header(), places.get(i)));
+                    listener.onDurable(DurableChange.of(record.header(), positions.get(i)));
                 }
-                record.settle();
+                record.succeed();
             }
         }
-        batch.already.forEach(PendingRecord::settle);
+        batch.noOps.forEach(PendingRecord::succeed);
     }
 
     /** RocksDB rejects writes after a flush ran out of space, and resumes when there is space. */
@@ -224,7 +224,7 @@ final class CommitLog implements AutoCloseable {
         try {
             batch.fold.apply(writer.end());
         } catch (ShardIndex.IndexException e) {
-            if (DiskTrouble.isFull(e)) {
+            if (DiskErrors.isFull(e)) {
                 writer.rewind(end);
             }
             throw e;
@@ -234,89 +234,89 @@ final class CommitLog implements AutoCloseable {
     /**
  * Returns whether the record must be written. If not, it fails here or completes with the batch.
  */
-    private boolean admitted(PendingRecord record, Batch batch, long room) {
-        if (fault != null) {
-            record.fail(new ShardException(ShardFailure.UNAVAILABLE, "read only: " + fault));
+    private boolean needsWrite(PendingRecord record, Batch batch, long remaining) {
+        if (readOnlyReason != null) {
+            record.fail(new ShardException(ShardFailure.UNAVAILABLE, "read only: " + readOnlyReason));
             return false;
         }
         ShardId shard = record.header().shard();
         Optional<IndexEntry> current = batch.fold.find(shard);
         return switch (record.purpose()) {
             case PUT -> {
-                if (current.isPresent() && !current.get().at().equals(record.replaces())) {
-                    answerStored(record, current.get(), batch);
+                if (current.isPresent() && !current.get().position().equals(record.replaces())) {
+                    resolveDuplicatePut(record, current.get(), batch);
                     yield false;
                 }
-                boolean fits = batch.bytes + record.recordBytes() <= room;
+                boolean fits = batch.bytes + record.recordBytes() <= remaining;
                 if (!fits) {
-                    record.fail(full(room));
+                    record.fail(diskFull(remaining));
                 }
                 yield fits;
             }
             case DELETE -> {
                 if (current.isEmpty()) {
-                    batch.already.add(record);
+                    batch.noOps.add(record);
                 }
                 yield current.isPresent();
             }
             case MOVE -> {
                 Optional<LogPoint> place =
                         switch (record.header().kind()) {
-                            case SHARD -> current.map(IndexEntry::at);
+                            case SHARD -> current.map(IndexEntry::position);
                             case TOMBSTONE -> batch.fold.tombstone(shard);
                         };
-                boolean counts = place.isPresent() && place.get().equals(record.replaces());
-                if (!counts) {
-                    batch.already.add(record);
+                boolean isLive = place.isPresent() && place.get().equals(record.replaces());
+                if (!isLive) {
+                    batch.noOps.add(record);
                 }
-                yield counts;
+                yield isLive;
             }
         };
     }
 
-    private static void answerStored(PendingRecord record, IndexEntry current, Batch batch) {
+    private static void resolveDuplicatePut(PendingRecord record, IndexEntry current, Batch batch) {
         if (current.blake3().equals(record.header().blake3())) {
-            batch.already.add(record);
+            batch.noOps.add(record);
         } else {
-            record.fail(PutVerifier.otherBytesStored(record.header().shard()));
+            record.fail(PutVerifier.conflictingContent(record.header().shard()));
         }
     }
 
     /**
  * Restores the log to a writable state after a failed append and returns the error for the batch.
  */
-    private ShardException failed(IOException cause) throws IOException {
+    private ShardException recoverFromWriteFailure(IOException cause) throws IOException {
         String message = "write failed: " + cause.getMessage();
-        if (DiskTrouble.isFull(cause)) {
+        if (DiskErrors.isFull(cause)) {
             try {
                 writer.rewind(writer.end());
-                return full(0);
+                return diskFull(0);
             } catch (IOException e) {
                 LOG.warn("abandoning segment {} after a failed truncate", writer.end().segment(), e);
             }
         }
         LOG.error("abandoning segment {} after a failed write", writer.end().segment(), cause);
-        suspect.accept(writer.end().segment());
+        onSuspectSegment.accept(writer.end().segment());
         writer.abandon();
-        begun();
+        onSegmentStarted();
         return new ShardException(ShardFailure.UNAVAILABLE, message, cause);
     }
 
-    private ShardException broken(String reason, Exception cause) {
-        if (cause instanceof ShardException refused) {
-            return refused;
+    private ShardException handleFatalError(String reason, Exception cause) {
+        if (cause instanceof ShardException rejected) {
+            return rejected;
         }
-        if (cause instanceof ShardIndex.IndexException && DiskTrouble.isFull(cause)) {
-            return full(0);
+        if (cause instanceof ShardIndex.IndexException && DiskErrors.isFull(cause)) {
+            return diskFull(0);
         }
-        if (fault == null) {
-            fault = reason;
+        if (readOnlyReason == null) {
+            readOnlyReason = reason;
             LOG.error("engine is now read-only: {}", reason, cause);
         }
         return new ShardException(ShardFailure.UNAVAILABLE, "read only: " + reason, cause);
     }
 
-    private static void failRest(List<PendingRecord> records, ShardException failure) {
+    private static void failUnfinished(List<PendingRecord> records, ShardException failure) {
         for (PendingRecord record : records) {
             if (!record.isFinished()) {
                 record.fail(failure);
@@ -324,9 +324,9 @@ final class CommitLog implements AutoCloseable {
         }
     }
 
-    private static ShardException full(long room) {
+    private static ShardException diskFull(long remaining) {
         return new ShardException(
-                ShardFailure.DISK_FULL, "not enough space: " + Math.max(0, room) + " bytes left");
+                ShardFailure.DISK_FULL, "not enough space: " + Math.max(0, remaining) + " bytes left");
     }
 
     @Override

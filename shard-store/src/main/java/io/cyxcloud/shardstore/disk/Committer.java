@@ -23,7 +23,7 @@ final class Committer {
     private final Thread thread;
     private final AtomicBoolean stopping = new AtomicBoolean();
     // The record that did not fit in the previous batch. Confined to the committer thread.
-    private @Nullable PendingRecord carried;
+    private @Nullable PendingRecord overflow;
 
     Committer(String name, CommitLog log, EngineConfig config) {
         this.log = log;
@@ -64,8 +64,8 @@ final class Committer {
     }
 
     private @Nullable PendingRecord next() throws InterruptedException {
-        PendingRecord held = carried;
-        carried = null;
+        PendingRecord held = overflow;
+        overflow = null;
         return held != null ? held : queue.take().orElse(null);
     }
 
@@ -85,7 +85,7 @@ final class Committer {
             PendingRecord record = queue.remove().orElseThrow();
             bytes += record.recordBytes();
             if (bytes > batchBytesMax) {
-                carried = record;
+                overflow = record;
                 return batch;
             }
             batch.add(record);

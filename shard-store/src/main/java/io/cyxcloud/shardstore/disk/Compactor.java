@@ -48,17 +48,17 @@ final class Compactor {
     private static final int SHARING_NODES_MAX = 16;
 
     /** A segment that is skipped until its garbage changes or {@code freeBytes} are free. */
-    private record Held(long garbageBytes, long freeBytes) {}
+    private record Deferral(long garbageBytes, long freeBytes) {}
 
     private final SegmentFiles files;
     private final ShardIndex index;
-    private final SegmentUse use;
+    private final SegmentUsage usage;
     private final CommitLog log;
     private final int garbagePercentMin;
     private final EngineListener listener;
-    private final Map<Long, Held> held = new HashMap<>();
+    private final Map<Long, Deferral> deferred = new HashMap<>();
     // A segment that is marked obsolete but whose file still exists because the index flush failed.
-    private OptionalLong unremoved = OptionalLong.empty();
+    private OptionalLong pendingDeletion = OptionalLong.empty();
 
     Compactor(
             SegmentFiles files,
@@ -68,7 +68,7 @@ final class Compactor {
             EngineListener listener) {
         this.files = files;
         this.index = found.index();
-        this.use = found.use();
+        this.usage = found.usage();
         this.log = log;
         this.garbagePercentMin = garbagePercentMin;
         this.listener = listener;
@@ -78,88 +78,88 @@ final class Compactor {
  * Compacts the sealed segment with the highest garbage ratio, if one reaches the threshold. Otherwise seals the open segment for a later step if it reaches the threshold.
  * @return whether a segment was deleted
  */
-    boolean step(SpacePressure pressure, Pace pace) throws IOException {
-        if (unremoved.isPresent()) {
-            remove(unremoved.getAsLong());
+    boolean step(SpacePressure pressure, MaintenanceThrottle throttle) throws IOException {
+        if (pendingDeletion.isPresent()) {
+            remove(pendingDeletion.getAsLong());
             return true;
         }
-        double shareMin = pressure.garbagePercentMin(garbagePercentMin) / 100.0;
+        double ratioMin = pressure.garbagePercentMin(garbagePercentMin) / 100.0;
         long open = log.end().segment();
-        Optional<Long> victim = victim(open, shareMin);
+        Optional<Long> victim = victim(open, ratioMin);
         if (victim.isPresent()) {
             try {
-                return compact(victim.get(), pace);
+                return compact(victim.get(), throttle);
             } finally {
-                use.copied(victim.get(), 0);
+                usage.setCopiedBytes(victim.get(), 0);
             }
         }
-        SegmentUse.Use used = use.all().get(open);
+        SegmentUsage.Sizes used = usage.all().get(open);
         if (used != null
                 && used.garbageBytes() >= SEAL_GARBAGE_BYTES_MIN
-                && garbageShare(used) >= shareMin) {
+                && garbageRatio(used) >= ratioMin) {
             log.seal(open);
         }
         return false;
     }
 
-    private Optional<Long> victim(long open, double shareMin) throws IOException {
-        long freeBytes = held.isEmpty() ? 0 : files.freeBytes();
+    private Optional<Long> victim(long open, double ratioMin) throws IOException {
+        long freeBytes = deferred.isEmpty() ? 0 : files.freeBytes();
         Optional<Long> best = Optional.empty();
-        double bestShare = shareMin;
-        for (var segment : use.all().headMap(open).entrySet()) {
-            SegmentUse.Use used = segment.getValue();
-            Held before = held.get(segment.getKey());
+        double bestRatio = ratioMin;
+        for (var segment : usage.all().headMap(open).entrySet()) {
+            SegmentUsage.Sizes used = segment.getValue();
+            Deferral before = deferred.get(segment.getKey());
             boolean eligible =
                     before == null
                             || before.garbageBytes != used.garbageBytes()
                             || before.freeBytes <= freeBytes;
-            if (eligible && garbageShare(used) >= bestShare) {
+            if (eligible && garbageRatio(used) >= bestRatio) {
                 best = Optional.of(segment.getKey());
-                bestShare = garbageShare(used);
+                bestRatio = garbageRatio(used);
             }
         }
         return best;
     }
 
-    private static double garbageShare(SegmentUse.Use used) {
+    private static double garbageRatio(SegmentUsage.Sizes used) {
         return used.sizeBytes() == 0 ? 1 : (double) used.garbageBytes() / used.sizeBytes();
     }
 
-    private boolean compact(long segment, Pace pace) throws IOException {
-        SegmentUse.Use used = use.all().get(segment);
+    private boolean compact(long segment, MaintenanceThrottle throttle) throws IOException {
+        SegmentUsage.Sizes used = usage.all().get(segment);
         long sizeBytes = used == null ? 0 : used.sizeBytes();
-        Moves moves = new Moves();
-        new SegmentScan(files).scan(new LogPoint(segment, 0), sizeBytes, moves::found);
-        long liveBytes = moves.waiting.stream().mapToLong(one -> one.header.recordBytes()).sum();
+        CompactionPlan plan = new CompactionPlan();
+        new SegmentScan(files).scan(new LogPoint(segment, 0), sizeBytes, plan::classify);
+        long liveBytes = plan.waiting.stream().mapToLong(one -> one.header.recordBytes()).sum();
         boolean inPlace = files.freeBytes() < SHARING_NODES_MAX * liveBytes;
-        if (inPlace && !punch(moves.dead)) {
+        if (inPlace && !punch(plan.dead)) {
             inPlace = false;
             files.ensureHeadroom(liveBytes);
             if (files.freeBytes() < liveBytes) {
-                hold(segment, liveBytes);
+                defer(segment, liveBytes);
                 return false;
             }
         }
         long moved = 0;
-        while (!moves.waiting.isEmpty()) {
-            List<Found> batch = moves.nextBatch();
+        while (!plan.waiting.isEmpty()) {
+            List<LocatedRecord> batch = plan.nextBatch();
             long bytes = move(batch);
             if (bytes < 0) {
-                hold(segment, files.freeBytes() + BATCH_BYTES);
+                defer(segment, files.freeBytes() + BATCH_BYTES);
                 return false;
             }
             if (inPlace) {
                 var _ = punch(batch.stream().filter(this::isDeadShard).toList());
             }
             moved += bytes;
-            use.copied(segment, moved);
-            if (!pace.spent(bytes)) {
+            usage.setCopiedBytes(segment, moved);
+            if (!throttle.charge(bytes)) {
                 return false;
             }
         }
         files.ensureHeadroom(0);
-        if (!log.forget(segment, moves.shards, moves.deleted)) {
-            hold(segment, Long.MAX_VALUE);
+        if (!log.markObsolete(segment, plan.shards, plan.deleted)) {
+            defer(segment, Long.MAX_VALUE);
             return false;
         }
         remove(segment);
@@ -168,10 +168,10 @@ final class Compactor {
     }
 
     /** Copies records to the end of the log. Returns their bytes, or -1 if the disk is full. */
-    private long move(List<Found> batch) {
+    private long move(List<LocatedRecord> batch) {
         List<PendingRecord> records = new ArrayList<>();
         List<CompletableFuture<Void>> outcomes = new ArrayList<>();
-        for (Found found : batch) {
+        for (LocatedRecord found : batch) {
             CompletableFuture<Void> done = new CompletableFuture<>();
             read(found, done).ifPresent(records::add);
             outcomes.add(done);
@@ -185,29 +185,29 @@ final class Compactor {
         return full ? -1 : records.stream().mapToLong(PendingRecord::recordBytes).sum();
     }
 
-    private void hold(long segment, long untilFreeBytes) {
-        SegmentUse.Use used = use.all().get(segment);
-        held.put(segment, new Held(used == null ? 0 : used.garbageBytes(), untilFreeBytes));
+    private void defer(long segment, long untilFreeBytes) {
+        SegmentUsage.Sizes used = usage.all().get(segment);
+        deferred.put(segment, new Deferral(used == null ? 0 : used.garbageBytes(), untilFreeBytes));
     }
 
     private void remove(long segment) throws IOException {
-        unremoved = OptionalLong.of(segment);
+        pendingDeletion = OptionalLong.of(segment);
         files.ensureHeadroom(0);
         index.flush();
         files.delete(segment);
-        log.removed(segment);
-        held.remove(segment);
-        unremoved = OptionalLong.empty();
+        log.onSegmentDeleted(segment);
+        deferred.remove(segment);
+        pendingDeletion = OptionalLong.empty();
     }
 
     /** Whether a durable later record has replaced or deleted this copy of a shard. */
-    private boolean isDeadShard(Found found) {
+    private boolean isDeadShard(LocatedRecord found) {
         return found.header.kind() == RecordKind.SHARD
-                && index.find(found.header.shard()).filter(e -> e.at().equals(found.at)).isEmpty();
+                && index.find(found.header.shard()).filter(e -> e.position().equals(found.at)).isEmpty();
     }
 
     /** Frees the blocks of records, given in log order. Returns false if that is not supported. */
-    private boolean punch(List<Found> records) throws IOException {
+    private boolean punch(List<LocatedRecord> records) throws IOException {
         int next = 0;
         while (next < records.size()) {
             LogPoint from = records.get(next).at;
@@ -222,59 +222,59 @@ final class Compactor {
         return true;
     }
 
-    private record Found(RecordHeader header, LogPoint at) {}
+    private record LocatedRecord(RecordHeader header, LogPoint at) {}
 
     /**
  * The contents of a segment, and the live records that must be copied.
  */
-    private final class Moves {
+    private final class CompactionPlan {
         final Set<ShardId> shards = new HashSet<>();
         final Set<ShardId> deleted = new HashSet<>();
-        final List<Found> dead = new ArrayList<>();
-        List<Found> waiting = new ArrayList<>();
+        final List<LocatedRecord> dead = new ArrayList<>();
+        List<LocatedRecord> waiting = new ArrayList<>();
 
-        void found(RecordHeader header, LogPoint at) {
+        void classify(RecordHeader header, LogPoint at) {
             ShardId shard = header.shard();
-            boolean counts =
+            boolean isLive =
                     switch (header.kind()) {
                         case SHARD -> {
                             shards.add(shard);
-                            yield index.find(shard).filter(e -> e.at().equals(at)).isPresent();
+                            yield index.find(shard).filter(e -> e.position().equals(at)).isPresent();
                         }
                         case TOMBSTONE -> {
                             deleted.add(shard);
                             yield index.tombstone(shard).filter(at::equals).isPresent()
-                                    && new IndexFold(index, use)
-                                            .countsWithout(
+                                    && new IndexFold(index, usage)
+                                            .isTombstoneNeededWithout(
                                                     at.segment(), shard, at, index.published());
                         }
                     };
-            if (counts) {
-                waiting.add(new Found(header, at));
+            if (isLive) {
+                waiting.add(new LocatedRecord(header, at));
             } else if (header.kind() == RecordKind.SHARD) {
-                dead.add(new Found(header, at));
+                dead.add(new LocatedRecord(header, at));
             }
         }
 
-        List<Found> nextBatch() {
+        List<LocatedRecord> nextBatch() {
             long bytes = 0;
             int taken = 0;
             while (taken < waiting.size() && bytes < BATCH_BYTES) {
                 bytes += waiting.get(taken++).header.recordBytes();
             }
-            List<Found> batch = waiting.subList(0, taken);
+            List<LocatedRecord> batch = waiting.subList(0, taken);
             waiting = waiting.subList(taken, waiting.size());
             return batch;
         }
     }
 
-    private Optional<PendingRecord> read(Found found, CompletableFuture<Void> done) {
+    private Optional<PendingRecord> read(LocatedRecord found, CompletableFuture<Void> done) {
         RecordHeader header = found.header;
         PendingRecord.Purpose move = PendingRecord.Purpose.MOVE;
         if (header.kind() == RecordKind.TOMBSTONE) {
             PendingRecord record =
                     new PendingRecord(move, header, Unpooled.EMPTY_BUFFER, () -> {}, done);
-            record.checked(new int[0], found.at);
+            record.setVerified(new int[0], found.at);
             return Optional.of(record);
         }
         try {
@@ -282,10 +282,10 @@ final class Compactor {
             ShardSlice slice =
                     RecordReader.read(files, header.shard(), entry, 0, header.sizeBytes());
             PendingRecord record = new PendingRecord(move, header, slice.blocks(), () -> {}, done);
-            record.checked(slice.checksums().values(), found.at);
+            record.setVerified(slice.checksums().values(), found.at);
             return Optional.of(record);
         } catch (ShardException e) {
-            listener.corrupt(header.shard(), String.valueOf(e.getMessage()));
+            listener.onCorrupt(header.shard(), String.valueOf(e.getMessage()));
             return Optional.empty();
         }
     }

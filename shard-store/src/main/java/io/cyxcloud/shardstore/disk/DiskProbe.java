@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodically reads one page so that a failing disk is detected even when idle. A single unreadable segment is only reported as suspect. If no segment is readable the disk is unhealthy, and after several consecutive failures it is permanently declared lost, because by then its shards have been reported missing. Used by one thread, except for {@link #silence}.
+ * Periodically reads one page so that a failing disk is detected even when idle. A single unreadable segment is only reported as suspect. If no segment is readable the disk is unhealthy, and after several consecutive failures it is permanently declared lost, because by then its shards have been reported missing. Used by one thread, except for {@link #lastFailure}.
  */
 final class DiskProbe {
     private static final Logger LOG = LoggerFactory.getLogger(DiskProbe.class);
@@ -25,29 +25,29 @@ final class DiskProbe {
 
     private final String name;
     private final SegmentFiles files;
-    private final SegmentUse use;
-    private final LongConsumer suspect;
-    private final Consumer<String> lost;
+    private final SegmentUsage usage;
+    private final LongConsumer onSuspectSegment;
+    private final Consumer<String> onLost;
     private long next;
     private int failureCount;
-    private volatile @Nullable String silence;
+    private volatile @Nullable String lastFailure;
 
     /**
  * Creates a probe.
- * @param suspect receives each segment that fails with a media error
- * @param lost called once with the reason when the disk is declared lost
+ * @param onSuspectSegment receives each segment that fails with a media error
+ * @param onLost called once with the reason when the disk is declared lost
  */
     DiskProbe(
             String name,
             SegmentFiles files,
-            SegmentUse use,
-            LongConsumer suspect,
-            Consumer<String> lost) {
+            SegmentUsage usage,
+            LongConsumer onSuspectSegment,
+            Consumer<String> onLost) {
         this.name = name;
         this.files = files;
-        this.use = use;
-        this.suspect = suspect;
-        this.lost = lost;
+        this.usage = usage;
+        this.onSuspectSegment = onSuspectSegment;
+        this.onLost = onLost;
     }
 
     /**
@@ -57,62 +57,62 @@ final class DiskProbe {
         if (failureCount >= FAILURE_COUNT_MAX) {
             return;
         }
-        List<Long> filled = filled();
-        if (filled.isEmpty()) {
+        List<Long> segments = nonEmptySegments();
+        if (segments.isEmpty()) {
             return;
         }
-        int first = (int) Math.floorMod(next++, (long) filled.size());
-        int stride = Math.max(1, filled.size() / SEGMENT_COUNT_MAX);
-        int tries = Math.min(filled.size(), SEGMENT_COUNT_MAX);
+        int first = (int) Math.floorMod(next++, (long) segments.size());
+        int stride = Math.max(1, segments.size() / SEGMENT_COUNT_MAX);
+        int tries = Math.min(segments.size(), SEGMENT_COUNT_MAX);
         String failure = "";
         for (int i = 0; i < tries; i++) {
-            long segment = filled.get((first + i * stride) % filled.size());
-            @Nullable IOException refused = ask(segment);
-            if (refused == null) {
+            long segment = segments.get((first + i * stride) % segments.size());
+            @Nullable IOException error = tryRead(segment);
+            if (error == null) {
                 failureCount = 0;
-                silence = null;
+                lastFailure = null;
                 return;
             }
-            failure = "segment " + segment + ": " + refused;
-            if (DiskTrouble.isMedia(refused)) {
-                suspect.accept(segment);
+            failure = "segment " + segment + ": " + error;
+            if (DiskErrors.isMediaError(error)) {
+                onSuspectSegment.accept(segment);
             }
         }
         failureCount++;
-        silence = "disk is not responding: " + failure;
+        lastFailure = "disk is not responding: " + failure;
         LOG.error("disk {} is not responding: {}", name, failure);
         if (failureCount == FAILURE_COUNT_MAX) {
-            lost.accept("disk lost: " + failure);
+            onLost.accept("disk lost: " + failure);
         }
     }
 
     /**
  * Returns the error of the last probe, or null if it succeeded.
  */
-    @Nullable String silence() {
-        return silence;
+    @Nullable String lastFailure() {
+        return lastFailure;
     }
 
-    private List<Long> filled() {
-        List<Long> filled = new ArrayList<>();
-        use.all()
+    private List<Long> nonEmptySegments() {
+        List<Long> segments = new ArrayList<>();
+        usage.all()
                 .forEach((segment, used) -> {
                     if (used.sizeBytes() > 0) {
-                        filled.add(segment);
+                        segments.add(segment);
                     }
                 });
-        return filled;
+        return segments;
     }
 
-    private @Nullable IOException ask(long segment) {
+    private @Nullable IOException tryRead(long segment) {
         try {
             files.probe(segment);
             return null;
         } catch (NoSuchFileException e) {
             // Compaction may have deleted the segment concurrently.
-            return use.exists(segment) ? e : null;
+            return usage.exists(segment) ? e : null;
         } catch (IOException e) {
-            return DiskTrouble.isOurs(e) ? null : e;
+            return DiskErrors.isResourceExhaustion(e) ? null : e;
         }
     }
 }

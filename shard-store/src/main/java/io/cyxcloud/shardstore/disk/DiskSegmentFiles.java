@@ -44,32 +44,32 @@ final class DiskSegmentFiles implements SegmentFiles {
     private static final long RESERVE_BYTES_MAX = 16 << 20;
     private static final long RESERVE_DIVISOR = 1_000;
 
-    private final Path folder;
+    private final Path directory;
     private final SpaceReserve reserve;
     private final long reserveBytes;
     private final FileStore fileStore;
     private final boolean direct;
     private final ConcurrentHashMap<Long, FileChannel> readers = new ConcurrentHashMap<>();
 
-    DiskSegmentFiles(Path folder) throws IOException {
-        this(folder, true);
+    DiskSegmentFiles(Path directory) throws IOException {
+        this(directory, true);
     }
 
     /**
  * Opens the segment directory, creating it if needed.
  * @param direct whether to use O_DIRECT for writes where supported
  */
-    DiskSegmentFiles(Path folder, boolean direct) throws IOException {
-        DurableFiles.createDirectories(folder);
-        this.folder = folder;
-        this.fileStore = Files.getFileStore(folder);
-        this.reserve = new SpaceReserve(folder.resolveSibling("."));
+    DiskSegmentFiles(Path directory, boolean direct) throws IOException {
+        DurableFiles.createDirectories(directory);
+        this.directory = directory;
+        this.fileStore = Files.getFileStore(directory);
+        this.reserve = new SpaceReserve(directory.resolveSibling("."));
         this.reserveBytes =
                 Math.clamp(
                         fileStore.getTotalSpace() / RESERVE_DIVISOR,
                         RESERVE_BYTES_MIN,
                         RESERVE_BYTES_MAX);
-        this.direct = direct && DIRECT.isPresent() && takesDirectWrites(folder);
+        this.direct = direct && DIRECT.isPresent() && supportsDirectWrites(directory);
     }
 
     /**
@@ -94,8 +94,8 @@ final class DiskSegmentFiles implements SegmentFiles {
     /**
  * Tests both open and write, because some file systems reject O_DIRECT only on write.
  */
-    private static boolean takesDirectWrites(Path folder) throws IOException {
-        Path probe = folder.resolve(PROBE);
+    private static boolean supportsDirectWrites(Path directory) throws IOException {
+        Path probe = directory.resolve(PROBE);
         try (FileChannel channel =
                 FileChannel.open(
                         probe,
@@ -105,7 +105,7 @@ final class DiskSegmentFiles implements SegmentFiles {
             ByteBuffer page = AlignedBuffer.allocate(RecordCodec.ALIGNMENT_BYTES);
             return channel.write(page, 0) == RecordCodec.ALIGNMENT_BYTES;
         } catch (IOException | UnsupportedOperationException e) {
-            LOG.info("{} does not support O_DIRECT, writing through the page cache: {}", folder, e.toString());
+            LOG.info("{} does not support O_DIRECT, writing through the page cache: {}", directory, e.toString());
             return false;
         } finally {
             Files.deleteIfExists(probe);
@@ -113,13 +113,13 @@ final class DiskSegmentFiles implements SegmentFiles {
     }
 
     private Path path(long segment) {
-        return folder.resolve("segment-%010d.seg".formatted(segment));
+        return directory.resolve("segment-%010d.seg".formatted(segment));
     }
 
     @Override
     public NavigableMap<Long, Long> sizes() throws IOException {
         NavigableMap<Long, Long> sizes = new TreeMap<>();
-        try (var files = Files.newDirectoryStream(folder)) {
+        try (var files = Files.newDirectoryStream(directory)) {
             for (Path file : files) {
                 Path name = file.getFileName();
                 Matcher matcher = NAME.matcher(name == null ? "" : name.toString());
@@ -155,14 +155,14 @@ final class DiskSegmentFiles implements SegmentFiles {
                 reserve.allocate(reserveBytes);
             }
         } catch (IOException e) {
-            LOG.debug("could not read the free space of {}", folder, e); // health() reports this failure.
+            LOG.debug("could not read the free space of {}", directory, e); // health() reports this failure.
         }
     }
 
     @Override
     public SegmentFile create(long segment) throws IOException {
         SegmentFile file = openFile(segment, StandardOpenOption.CREATE_NEW);
-        forceNames();
+        syncDirectory();
         return file;
     }
 
@@ -186,7 +186,7 @@ final class DiskSegmentFiles implements SegmentFiles {
     @Override
     public void delete(long segment) throws IOException {
         if (Files.deleteIfExists(path(segment))) {
-            forceNames();
+            syncDirectory();
         }
         FileChannel reader = readers.remove(segment);
         if (reader != null) {
@@ -241,8 +241,8 @@ final class DiskSegmentFiles implements SegmentFiles {
         }
     }
 
-    private void forceNames() throws IOException {
-        DurableFiles.sync(folder);
+    private void syncDirectory() throws IOException {
+        DurableFiles.sync(directory);
     }
 
     @Override

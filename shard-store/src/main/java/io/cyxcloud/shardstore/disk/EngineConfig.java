@@ -14,7 +14,7 @@ import java.time.Duration;
  * @param batchBytesMax maximum bytes per fdatasync; also the length of the log tail that is fully verified after a crash
  * @param hashThreads number of threads that verify the hashes of incoming shards
  * @param directWrites whether to use O_DIRECT where the file system supports it
- * @param upkeep background maintenance settings
+ * @param maintenance background maintenance settings
  */
 public record EngineConfig(
         long capacityBytes,
@@ -26,7 +26,7 @@ public record EngineConfig(
         long batchBytesMax,
         int hashThreads,
         boolean directWrites,
-        UpkeepConfig upkeep) {
+        DiskMaintenanceConfig maintenance) {
     /**
  * A record's offset in pages must fit in 31 bits.
  */
@@ -68,20 +68,20 @@ public record EngineConfig(
  * Returns the defaults: 256 MiB segments, and 40 MiB or 1,024 records in flight. An RS(10,4) shard is 410 KiB.
  */
     public static EngineConfig ofCapacity(long capacityBytes) {
-        return of(capacityBytes, UpkeepConfig.standard());
+        return of(capacityBytes, DiskMaintenanceConfig.standard());
     }
 
     /**
  * Returns the defaults, with every shard scrubbed once per {@code scrubPeriod}.
  */
     public static EngineConfig ofCapacity(long capacityBytes, Duration scrubPeriod) {
-        return of(capacityBytes, UpkeepConfig.ofScrubPeriod(scrubPeriod));
+        return of(capacityBytes, DiskMaintenanceConfig.ofScrubPeriod(scrubPeriod));
     }
 
     /**
  * Returns the defaults with the given maintenance settings.
  */
-    public static EngineConfig of(long capacityBytes, UpkeepConfig upkeep) {
+    public static EngineConfig of(long capacityBytes, DiskMaintenanceConfig maintenance) {
         return new EngineConfig(
                 capacityBytes,
                 64L << 20,
@@ -92,23 +92,23 @@ public record EngineConfig(
                 40L << 20,
                 1,
                 true,
-                upkeep);
+                maintenance);
     }
 
-    public EngineConfig upTo(long capacityBytesMax) {
+    public EngineConfig withCapacityAtMost(long capacityBytesMax) {
         return with(Math.min(capacityBytes, capacityBytesMax), freeBytesMin);
     }
 
-    public EngineConfig keepingFree(long bytes) {
+    public EngineConfig withFreeBytesMin(long bytes) {
         return with(capacityBytes, bytes);
     }
 
     /**
  * Returns the bytes until the disk counts as full, given the bytes until puts are rejected.
  */
-    long availableBytes(long roomBytes) {
+    long availableBytes(long remainingBytes) {
         long margin = Math.min(capacityBytes / FULL_MARGIN_DIVISOR, FULL_MARGIN_BYTES_MAX);
-        return Math.max(0, roomBytes - margin);
+        return Math.max(0, remainingBytes - margin);
     }
 
     private EngineConfig with(long newCapacityBytes, long newFreeBytesMin) {
@@ -122,11 +122,11 @@ public record EngineConfig(
                 batchBytesMax,
                 hashThreads,
                 directWrites,
-                upkeep);
+                maintenance);
     }
 
-    private static void require(boolean holds, String name, long value, String expected) {
-        if (!holds) {
+    private static void require(boolean condition, String name, long value, String expected) {
+        if (!condition) {
             throw new IllegalArgumentException(name + " " + value + ": expected " + expected);
         }
     }

@@ -9,17 +9,17 @@ public interface EngineListener {
     /**
  * Called after a shard write or deletion is durable and before it is acknowledged. Calls are serialized in log order.
  */
-    void durable(DurableChange change);
+    void onDurable(DurableChange change);
 
     /**
  * Called when the engine's background work finds a corrupt shard.
  */
-    void corrupt(ShardId shard, String detail);
+    void onCorrupt(ShardId shard, String detail);
 
     /**
  * Called once when the disk has become unreadable. Its index may still be readable.
  */
-    default void lost(String reason) {}
+    default void onDiskLost(String reason) {}
 
     /**
  * Returns a listener that ignores all events.
@@ -27,10 +27,10 @@ public interface EngineListener {
     static EngineListener none() {
         return new EngineListener() {
             @Override
-            public void durable(DurableChange change) {}
+            public void onDurable(DurableChange change) {}
 
             @Override
-            public void corrupt(ShardId shard, String detail) {}
+            public void onCorrupt(ShardId shard, String detail) {}
         };
     }
 }

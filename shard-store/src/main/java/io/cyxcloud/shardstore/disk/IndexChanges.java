@@ -22,8 +22,8 @@ final class IndexChanges {
  */
     final Map<ShardId, Optional<LogPoint>> tombstones = new HashMap<>();
 
-    final Set<ShardIndex.Dead> died = new HashSet<>();
-    final Set<ShardIndex.Dead> gone = new HashSet<>();
+    final Set<ShardIndex.DeadRecord> deadAdded = new HashSet<>();
+    final Set<ShardIndex.DeadRecord> deadRemoved = new HashSet<>();
 
     /**
  * New live byte counts by segment. An empty value deletes the segment's row.
@@ -33,7 +33,7 @@ final class IndexChanges {
     /**
  * True marks a segment's file as deletable. False clears the mark after the file is deleted.
  */
-    final Map<Long, Boolean> forgotten = new HashMap<>();
+    final Map<Long, Boolean> obsolete = new HashMap<>();
 
     /**
  * The position from which recovery must replay the log, or null to leave it unchanged.

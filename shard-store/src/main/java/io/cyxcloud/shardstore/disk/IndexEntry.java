@@ -5,16 +5,16 @@ import java.nio.ByteBuffer;
 
 /**
  * The position, size and hash of a stored shard.
- * @param at the start of the shard's record
+ * @param position the start of the shard's record
  * @param sizeBytes payload size
  */
-record IndexEntry(LogPoint at, int sizeBytes, Bytes blake3) {
+record IndexEntry(LogPoint position, int sizeBytes, Bytes blake3) {
     private static final int BYTES = 2 * Long.BYTES + Integer.BYTES;
 
     byte[] encode() {
         return ByteBuffer.allocate(BYTES + blake3.size())
-                .putLong(at.segment())
-                .putLong(at.offset())
+                .putLong(position.segment())
+                .putLong(position.offset())
                 .putInt(sizeBytes)
                 .put(blake3.toBuffer())
                 .array();
@@ -22,8 +22,8 @@ record IndexEntry(LogPoint at, int sizeBytes, Bytes blake3) {
 
     static IndexEntry decode(byte[] value) {
         ByteBuffer in = ByteBuffer.wrap(value);
-        LogPoint at = new LogPoint(in.getLong(), in.getLong());
-        return new IndexEntry(at, in.getInt(), Bytes.copyOf(in));
+        LogPoint position = new LogPoint(in.getLong(), in.getLong());
+        return new IndexEntry(position, in.getInt(), Bytes.copyOf(in));
     }
 
     /**
@@ -33,7 +33,7 @@ record IndexEntry(LogPoint at, int sizeBytes, Bytes blake3) {
         return RecordCodec.recordBytes(sizeBytes);
     }
 
-    static IndexEntry of(RecordHeader header, LogPoint at) {
-        return new IndexEntry(at, header.sizeBytes(), header.blake3());
+    static IndexEntry of(RecordHeader header, LogPoint position) {
+        return new IndexEntry(position, header.sizeBytes(), header.blake3());
     }
 }

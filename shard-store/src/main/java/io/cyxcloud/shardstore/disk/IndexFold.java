@@ -16,14 +16,14 @@ final class IndexFold {
     private static final long TOMBSTONE_BYTES = RecordCodec.recordBytes(0);
 
     private final ShardIndex index;
-    private final SegmentUse use;
+    private final SegmentUsage usage;
     private final IndexChanges changes = new IndexChanges();
-    private final Map<ShardId, Set<Long>> buried = new HashMap<>();
+    private final Map<ShardId, Set<Long>> newDeadSegments = new HashMap<>();
     private int count;
 
-    IndexFold(ShardIndex index, SegmentUse use) {
+    IndexFold(ShardIndex index, SegmentUsage usage) {
         this.index = index;
-        this.use = use;
+        this.usage = usage;
     }
 
     /**
@@ -47,12 +47,12 @@ final class IndexFold {
  * Returns whether an existing segment holds a dead record of the shard.
  */
     boolean hasDead(ShardId shard) {
-        Set<Long> segments = new HashSet<>(index.deadIn(shard));
-        segments.addAll(buried.getOrDefault(shard, Set.of()));
+        Set<Long> segments = new HashSet<>(index.segmentsWithDeadRecords(shard));
+        segments.addAll(newDeadSegments.getOrDefault(shard, Set.of()));
         return segments.stream()
                 .anyMatch(segment ->
                         exists(segment)
-                                && !changes.gone.contains(new ShardIndex.Dead(shard, segment)));
+                                && !changes.deadRemoved.contains(new ShardIndex.DeadRecord(shard, segment)));
     }
 
     void add(RecordHeader header, LogPoint at) {
@@ -66,14 +66,14 @@ final class IndexFold {
     private void shard(RecordHeader header, LogPoint at) {
         ShardId shard = header.shard();
         Optional<IndexEntry> before = find(shard);
-        if (before.isPresent() && before.get().at().equals(at)) {
+        if (before.isPresent() && before.get().position().equals(at)) {
             return;
         }
-        before.ifPresent(entry -> bury(shard, entry));
+        before.ifPresent(entry -> markDead(shard, entry));
         // A later record also supersedes a tombstone.
-        tombstone(shard).ifPresent(deleted -> drop(shard, deleted));
+        tombstone(shard).ifPresent(deleted -> dropTombstone(shard, deleted));
         changes.shards.put(shard, Optional.of(IndexEntry.of(header, at)));
-        grow(at.segment(), header.recordBytes());
+        addLiveBytes(at.segment(), header.recordBytes());
     }
 
     private void tombstone(ShardId shard, LogPoint at) {
@@ -81,24 +81,24 @@ final class IndexFold {
         if (before.isPresent() && before.get().equals(at)) {
             return;
         }
-        find(shard).ifPresent(entry -> bury(shard, entry));
-        before.ifPresent(deleted -> drop(shard, deleted));
+        find(shard).ifPresent(entry -> markDead(shard, entry));
+        before.ifPresent(deleted -> dropTombstone(shard, deleted));
         changes.shards.put(shard, Optional.empty());
         changes.tombstones.put(shard, Optional.of(at));
-        grow(at.segment(), TOMBSTONE_BYTES);
+        addLiveBytes(at.segment(), TOMBSTONE_BYTES);
     }
 
-    private void bury(ShardId shard, IndexEntry entry) {
-        ShardIndex.Dead dead = new ShardIndex.Dead(shard, entry.at().segment());
-        changes.gone.remove(dead);
-        changes.died.add(dead);
-        buried.computeIfAbsent(shard, key -> new HashSet<>()).add(dead.segment());
-        grow(entry.at().segment(), -entry.recordBytes());
+    private void markDead(ShardId shard, IndexEntry entry) {
+        ShardIndex.DeadRecord dead = new ShardIndex.DeadRecord(shard, entry.position().segment());
+        changes.deadRemoved.remove(dead);
+        changes.deadAdded.add(dead);
+        newDeadSegments.computeIfAbsent(shard, key -> new HashSet<>()).add(dead.segment());
+        addLiveBytes(entry.position().segment(), -entry.recordBytes());
     }
 
-    private void drop(ShardId shard, LogPoint deleted) {
+    private void dropTombstone(ShardId shard, LogPoint deleted) {
         changes.tombstones.put(shard, Optional.empty());
-        grow(deleted.segment(), -TOMBSTONE_BYTES);
+        addLiveBytes(deleted.segment(), -TOMBSTONE_BYTES);
     }
 
     /**
@@ -108,19 +108,19 @@ final class IndexFold {
  * @param published tombstones at or after this position are unpublished and always kept
  * @return false if the segment still has live records; the caller must then discard this fold
  */
-    boolean forget(long segment, Set<ShardId> shards, Set<ShardId> deleted, LogPoint published) {
-        changes.forgotten.put(segment, true);
+    boolean markObsolete(long segment, Set<ShardId> shards, Set<ShardId> deleted, LogPoint published) {
+        changes.obsolete.put(segment, true);
         for (ShardId shard : shards) {
-            ShardIndex.Dead dead = new ShardIndex.Dead(shard, segment);
-            changes.died.remove(dead);
-            changes.gone.add(dead);
+            ShardIndex.DeadRecord dead = new ShardIndex.DeadRecord(shard, segment);
+            changes.deadAdded.remove(dead);
+            changes.deadRemoved.add(dead);
         }
-        Set<ShardId> perhapsDone = new HashSet<>(shards);
-        perhapsDone.addAll(deleted);
-        for (ShardId shard : perhapsDone) {
+        Set<ShardId> candidates = new HashSet<>(shards);
+        candidates.addAll(deleted);
+        for (ShardId shard : candidates) {
             Optional<LogPoint> at = tombstone(shard);
-            if (at.isPresent() && !counts(shard, at.get(), published)) {
-                drop(shard, at.get());
+            if (at.isPresent() && !isTombstoneNeeded(shard, at.get(), published)) {
+                dropTombstone(shard, at.get());
             }
         }
         boolean empty = live(segment) == 0;
@@ -131,15 +131,15 @@ final class IndexFold {
     /**
  * Returns whether a tombstone is still needed after {@code segment} is deleted.
  */
-    boolean countsWithout(long segment, ShardId shard, LogPoint tombstone, LogPoint published) {
-        changes.forgotten.put(segment, true);
-        return counts(shard, tombstone, published);
+    boolean isTombstoneNeededWithout(long segment, ShardId shard, LogPoint tombstone, LogPoint published) {
+        changes.obsolete.put(segment, true);
+        return isTombstoneNeeded(shard, tombstone, published);
     }
 
     /**
  * Returns whether a tombstone is unpublished or still shadows a dead record.
  */
-    boolean counts(ShardId shard, LogPoint tombstone, LogPoint published) {
+    boolean isTombstoneNeeded(ShardId shard, LogPoint tombstone, LogPoint published) {
         return tombstone.compareTo(published) >= 0 || hasDead(shard);
     }
 
@@ -149,22 +149,22 @@ final class IndexFold {
     void apply(LogPoint checkpoint) {
         changes.checkpoint = checkpoint;
         index.apply(changes);
-        changes.liveBytes.forEach((segment, live) -> live.ifPresent(l -> use.live(segment, l)));
-        changes.forgotten.keySet().forEach(use::remove);
+        changes.liveBytes.forEach((segment, live) -> live.ifPresent(l -> usage.setLiveBytes(segment, l)));
+        changes.obsolete.keySet().forEach(usage::remove);
     }
 
     private boolean exists(long segment) {
-        return use.exists(segment) && !changes.forgotten.containsKey(segment);
+        return usage.exists(segment) && !changes.obsolete.containsKey(segment);
     }
 
     private long live(long segment) {
         Optional<Long> staged = changes.liveBytes.get(segment);
-        return staged != null ? staged.orElse(0L) : use.liveBytes(segment);
+        return staged != null ? staged.orElse(0L) : usage.liveBytes(segment);
     }
 
-    private void grow(long segment, long bytes) {
+    private void addLiveBytes(long segment, long bytes) {
         // A segment whose file is lost has no space to reclaim.
-        if (use.exists(segment)) {
+        if (usage.exists(segment)) {
             changes.liveBytes.put(segment, Optional.of(live(segment) + bytes));
         }
     }

@@ -23,7 +23,7 @@ import java.util.UUID;
 final class IndexKeys {
     static final byte[] SHARDS = {'s'};
     static final byte[] LIVE = {'l'};
-    static final byte[] FORGOTTEN = {'f'};
+    static final byte[] OBSOLETE = {'f'};
     static final byte[] FORMAT = {'m', 'v'};
     static final byte[] CHECKPOINT = {'m', 'c'};
     static final byte[] PUBLISHED = {'m', 'p'};
@@ -44,11 +44,11 @@ final class IndexKeys {
         return put('t', shard, 0).array();
     }
 
-    static byte[] deadOf(ShardId shard) {
+    static byte[] deadPrefix(ShardId shard) {
         return put('d', shard, 0).array();
     }
 
-    static byte[] dead(ShardIndex.Dead dead) {
+    static byte[] dead(ShardIndex.DeadRecord dead) {
         return put('d', dead.shard(), Long.BYTES).putLong(dead.segment()).array();
     }
 
@@ -56,7 +56,7 @@ final class IndexKeys {
         return segment('l', segment);
     }
 
-    static byte[] forgotten(long segment) {
+    static byte[] obsolete(long segment) {
         return segment('f', segment);
     }
 

@@ -16,16 +16,16 @@ interface IndexSource {
  */
     ShardIndex create();
 
-    static IndexSource rocks(Path folder) {
+    static IndexSource rocks(Path directory) {
         return new IndexSource() {
             @Override
             public ShardIndex open() {
-                return RocksIndex.open(folder);
+                return RocksIndex.open(directory);
             }
 
             @Override
             public ShardIndex create() {
-                return RocksIndex.create(folder);
+                return RocksIndex.create(directory);
             }
         };
     }

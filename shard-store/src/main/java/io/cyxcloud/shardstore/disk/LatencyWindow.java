@@ -10,7 +10,7 @@ public final class LatencyWindow {
  * The statistics of one window.
  * @param p99Us the 99th percentile in microseconds, or 0 without samples
  */
-    public record Taken(long count, long p99Us) {}
+    public record Snapshot(long count, long p99Us) {}
 
     private static final int STEPS = 4;
     private static final int POWERS = 30;
@@ -33,7 +33,7 @@ public final class LatencyWindow {
     /**
  * Returns the current window and starts a new one.
  */
-    public Taken take() {
+    public Snapshot take() {
         long[] taken = new long[counts.length()];
         long total = 0;
         for (int i = 0; i < taken.length; i++) {
@@ -45,10 +45,10 @@ public final class LatencyWindow {
         for (int i = 0; i < taken.length; i++) {
             seen += taken[i];
             if (rank > 0 && seen >= rank) {
-                return new Taken(total, upperUs(i));
+                return new Snapshot(total, upperUs(i));
             }
         }
-        return new Taken(0, 0);
+        return new Snapshot(0, 0);
     }
 
     private int bucket(long us) {

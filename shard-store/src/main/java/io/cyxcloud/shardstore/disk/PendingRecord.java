@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record waiting to be written to the log. It is passed between threads through queues and never shared. It owns one reference to its payload and one slot in the engine's queue until either {@link #settle} or {@link #fail} is called, exactly once.
+ * A record waiting to be written to the log. It is passed between threads through queues and never shared. It owns one reference to its payload and one slot in the engine's queue until either {@link #succeed} or {@link #fail} is called, exactly once.
  */
 final class PendingRecord {
     /**
@@ -31,7 +31,7 @@ final class PendingRecord {
     private final Purpose purpose;
     private final RecordHeader header;
     private final ByteBuf payload;
-    private final Runnable leaveQueue;
+    private final Runnable releaseQueueSlot;
     private final CompletableFuture<Void> done;
     private int[] crcs = NO_BLOCKS;
     private @Nullable LogPoint replaces;
@@ -41,23 +41,23 @@ final class PendingRecord {
             Purpose purpose,
             RecordHeader header,
             ByteBuf payload,
-            Runnable leaveQueue,
+            Runnable releaseQueueSlot,
             CompletableFuture<Void> done) {
         this.purpose = purpose;
         this.header = header;
         this.payload = payload;
-        this.leaveQueue = leaveQueue;
+        this.releaseQueueSlot = releaseQueueSlot;
         this.done = done;
     }
 
     /**
  * Stores the results of verifying the payload.
  * @param blockCrcs CRC32C of each payload block
- * @param before position of the record being replaced (the corrupt copy for a put, the source for a move), or null
+ * @param replaced position of the record being replaced (the corrupt copy for a put, the source for a move), or null
  */
-    void checked(int[] blockCrcs, @Nullable LogPoint before) {
+    void setVerified(int[] blockCrcs, @Nullable LogPoint replaced) {
         this.crcs = blockCrcs;
-        this.replaces = before;
+        this.replaces = replaced;
     }
 
     Purpose purpose() {
@@ -91,17 +91,17 @@ final class PendingRecord {
         return header.recordBytes();
     }
 
-    void settle() {
+    void succeed() {
         finished = true;
         payload.release();
-        leaveQueue.run();
+        releaseQueueSlot.run();
         done.complete(null);
     }
 
     void fail(Throwable failure) {
         finished = true;
         payload.release();
-        leaveQueue.run();
+        releaseQueueSlot.run();
         done.completeExceptionally(failure);
     }
 }

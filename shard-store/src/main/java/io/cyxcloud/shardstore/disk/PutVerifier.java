@@ -73,14 +73,14 @@ final class PutVerifier {
             }
             Optional<IndexEntry> stored = index.find(header.shard());
             if (stored.isPresent() && !stored.get().blake3().equals(header.blake3())) {
-                throw otherBytesStored(header.shard());
+                throw conflictingContent(header.shard());
             }
-            if (stored.isPresent() && intact(header.shard(), stored.get())) {
-                record.settle();
+            if (stored.isPresent() && isIntact(header.shard(), stored.get())) {
+                record.succeed();
                 return;
             }
-            record.checked(
-                    ShardSlice.crcsOf(record.payload()), stored.map(IndexEntry::at).orElse(null));
+            record.setVerified(
+                    ShardSlice.crcsOf(record.payload()), stored.map(IndexEntry::position).orElse(null));
         } catch (RuntimeException e) {
             record.fail(
                     e instanceof ShardException
@@ -91,11 +91,11 @@ final class PutVerifier {
         next.accept(record);
     }
 
-    static ShardException otherBytesStored(ShardId id) {
-        return new ShardException(ShardFailure.REFUSED, id + " is already stored with different content");
+    static ShardException conflictingContent(ShardId id) {
+        return new ShardException(ShardFailure.REJECTED, id + " is already stored with different content");
     }
 
-    private boolean intact(ShardId id, IndexEntry entry) {
+    private boolean isIntact(ShardId id, IndexEntry entry) {
         try {
             RecordReader.read(files, id, entry, 0, entry.sizeBytes()).blocks().release();
             return true;

@@ -128,14 +128,14 @@ final class RecordCodec {
         int sizeBytes = in.getInt(32);
         int shardIndex = Short.toUnsignedInt(in.getShort(10));
         int chunkIndex = in.getInt(12);
-        boolean sane =
+        boolean inBounds =
                 sizeBytes >= 0
                         && sizeBytes <= ShardLimits.SHARD_SIZE_BYTES_MAX
                         && shardIndex < RedundancyScheme.SHARDS_MAX
                         && chunkIndex >= 0;
-        boolean here =
+        boolean positionMatches =
                 in.getInt(36) == at.offset() / ALIGNMENT_BYTES && in.getLong(40) == at.segment();
-        if (kind.isEmpty() || !sane || !here) {
+        if (kind.isEmpty() || !inBounds || !positionMatches) {
             return Optional.empty();
         }
         int blockCount = ShardLimits.blockCount(sizeBytes);

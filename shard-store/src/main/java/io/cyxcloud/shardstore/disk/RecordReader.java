@@ -35,11 +35,11 @@ final class RecordReader {
         try {
             ByteBuffer bytes = buffer.nioBuffer(0, headerBytes + dataBytes);
             if (from == 0) {
-                files.read(entry.at(), 0, bytes);
+                files.read(entry.position(), 0, bytes);
             } else {
-                files.read(entry.at(), 0, bytes.limit(headerBytes));
+                files.read(entry.position(), 0, bytes.limit(headerBytes));
                 bytes.limit(headerBytes + dataBytes);
-                files.read(entry.at(), headerBytes + from, bytes);
+                files.read(entry.position(), headerBytes + from, bytes);
             }
             ByteBuffer header = bytes.slice(0, headerBytes);
             checkHeader(header, id, entry);
@@ -61,13 +61,13 @@ final class RecordReader {
     }
 
     private static void checkHeader(ByteBuffer bytes, ShardId id, IndexEntry entry) {
-        boolean sound =
-                RecordCodec.decode(bytes, entry.at())
+        boolean valid =
+                RecordCodec.decode(bytes, entry.position())
                         .filter(h -> h.kind() == RecordKind.SHARD)
                         .filter(h -> h.shard().equals(id))
-                        .filter(h -> IndexEntry.of(h, entry.at()).equals(entry))
+                        .filter(h -> IndexEntry.of(h, entry.position()).equals(entry))
                         .isPresent();
-        if (!sound) {
+        if (!valid) {
             throw corrupt(id, "header", null);
         }
     }
@@ -76,7 +76,7 @@ final class RecordReader {
  * Maps a media error to CORRUPT and any other I/O error to UNAVAILABLE.
  */
     private static ShardException failure(ShardId id, IOException cause) {
-        return DiskTrouble.isMedia(cause)
+        return DiskErrors.isMediaError(cause)
                 ? corrupt(id, String.valueOf(cause.getMessage()), cause)
                 : new ShardException(ShardFailure.UNAVAILABLE, id + ": " + cause, cause);
     }

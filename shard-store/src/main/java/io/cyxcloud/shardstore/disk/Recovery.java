@@ -13,21 +13,21 @@ final class Recovery {
  * The recovered state.
  * @param end the position of the next write; torn records beyond it are still in the file
  */
-    record Result(ShardIndex index, SegmentUse use, LogPoint end) {}
+    record Result(ShardIndex index, SegmentUsage usage, LogPoint end) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
     private static final int FOLD_COUNT_MAX = 4096;
 
     private final SegmentFiles files;
     private final ShardIndex index;
-    private final SegmentUse use;
+    private final SegmentUsage usage;
     private IndexFold fold;
 
-    private Recovery(SegmentFiles files, ShardIndex index, SegmentUse use) {
+    private Recovery(SegmentFiles files, ShardIndex index, SegmentUsage usage) {
         this.files = files;
         this.index = index;
-        this.use = use;
-        this.fold = new IndexFold(index, use);
+        this.usage = usage;
+        this.fold = new IndexFold(index, usage);
     }
 
     /**
@@ -38,7 +38,7 @@ final class Recovery {
         files.ensureHeadroom(0);
         ShardIndex index = source.open();
         try {
-            removeForgotten(files, index);
+            deleteObsoleteSegments(files, index);
             NavigableMap<Long, Long> sizes = files.sizes();
             LogPoint checkpoint = index.checkpoint().orElse(LogPoint.START);
             if (!checkpoint.equals(LogPoint.START)
@@ -48,12 +48,12 @@ final class Recovery {
                 index = source.create();
                 checkpoint = LogPoint.START;
             }
-            SegmentUse use = SegmentUse.of(sizes, index.liveBytes());
-            LogPoint end = new Recovery(files, index, use).replay(sizes, checkpoint, tailBytes);
+            SegmentUsage usage = SegmentUsage.of(sizes, index.liveBytes());
+            LogPoint end = new Recovery(files, index, usage).replay(sizes, checkpoint, tailBytes);
             if (sizes.containsKey(end.segment())) {
-                use.size(end.segment(), end.offset());
+                usage.setSizeBytes(end.segment(), end.offset());
             }
-            return new Result(index, use, end);
+            return new Result(index, usage, end);
         } catch (IOException | RuntimeException e) {
             index.close();
             throw e;
@@ -63,13 +63,13 @@ final class Recovery {
     /**
  * Deletes segments that were marked obsolete just before a crash.
  */
-    private static void removeForgotten(SegmentFiles files, ShardIndex index) throws IOException {
+    private static void deleteObsoleteSegments(SegmentFiles files, ShardIndex index) throws IOException {
         IndexChanges changes = new IndexChanges();
-        for (long segment : index.forgotten()) {
+        for (long segment : index.obsoleteSegments()) {
             files.delete(segment);
-            changes.forgotten.put(segment, false);
+            changes.obsolete.put(segment, false);
         }
-        if (!changes.forgotten.isEmpty()) {
+        if (!changes.obsolete.isEmpty()) {
             index.apply(changes);
         }
     }
@@ -84,17 +84,17 @@ final class Recovery {
             LogPoint start =
                     segment.getKey() == from.segment() ? from : new LogPoint(segment.getKey(), 0);
             long verifyFrom = last ? size - tailBytes : size;
-            end = scan.scan(start, size, verifyFrom, this::note, this::wipe);
+            end = scan.scan(start, size, verifyFrom, this::foldRecord, this::wipe);
         }
         fold.apply(end);
         return end;
     }
 
-    private void note(RecordHeader header, LogPoint at) {
+    private void foldRecord(RecordHeader header, LogPoint at) {
         fold.add(header, at);
         if (fold.count() >= FOLD_COUNT_MAX) {
             fold.apply(at);
-            fold = new IndexFold(index, use);
+            fold = new IndexFold(index, usage);
         }
     }
 

@@ -43,7 +43,7 @@ final class RocksIndex implements ShardIndex {
     private static final long FILE_BYTES = 8L << 20;
     private static final int OPEN_FILES_MAX = 32;
     private static final int BLOOM_BITS = 10;
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY_VALUE = {};
     private static final byte[] FORMAT = {2};
 
     private final BloomFilter bloom = new BloomFilter(BLOOM_BITS);
@@ -52,7 +52,7 @@ final class RocksIndex implements ShardIndex {
     private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
     private final RocksDB db;
 
-    private RocksIndex(Path folder, boolean readOnly) throws RocksDBException {
+    private RocksIndex(Path directory, boolean readOnly) throws RocksDBException {
         BlockBasedTableConfig table =
                 new BlockBasedTableConfig().setBlockCache(cache).setFilterPolicy(bloom);
         this.options =
@@ -69,7 +69,7 @@ final class RocksIndex implements ShardIndex {
                         .setStatsDumpPeriodSec(0)
                         .setTableFormatConfig(table);
         try {
-            String path = folder.toString();
+            String path = directory.toString();
             this.db = readOnly ? RocksDB.openReadOnly(options, path) : RocksDB.open(options, path);
         } catch (RocksDBException e) {
             closeOptions();
@@ -80,33 +80,33 @@ final class RocksIndex implements ShardIndex {
     /**
  * Opens the index, or replaces it with an empty one if it cannot be opened.
  */
-    static RocksIndex open(Path folder) {
+    static RocksIndex open(Path directory) {
         RocksDB.loadLibrary();
         try {
-            RocksIndex index = new RocksIndex(folder, false);
-            if (index.isOurs()) {
+            RocksIndex index = new RocksIndex(directory, false);
+            if (index.checkOrInitFormat()) {
                 return index;
             }
             index.close();
-            LOG.warn("index {} has a different format and will be rebuilt", folder);
+            LOG.warn("index {} has a different format and will be rebuilt", directory);
         } catch (RocksDBException e) {
-            if (DiskTrouble.isFull(e)) {
+            if (DiskErrors.isFull(e)) {
                 throw new IndexException(e); // the index is intact, and a rebuild would not fit
             }
-            LOG.warn("index {} is unreadable and will be rebuilt: {}", folder, e.getMessage());
+            LOG.warn("index {} is unreadable and will be rebuilt: {}", directory, e.getMessage());
         }
-        return create(folder);
+        return create(directory);
     }
 
     /**
  * Replaces any existing index with an empty one.
  */
-    static RocksIndex create(Path folder) {
+    static RocksIndex create(Path directory) {
         RocksDB.loadLibrary();
-        deleteTree(folder);
+        deleteTree(directory);
         try {
-            RocksIndex index = new RocksIndex(folder, false);
-            var _ = index.isOurs();
+            RocksIndex index = new RocksIndex(directory, false);
+            var _ = index.checkOrInitFormat();
             return index;
         } catch (RocksDBException e) {
             throw new IndexException(e);
@@ -116,16 +116,16 @@ final class RocksIndex implements ShardIndex {
     /**
  * Opens the index of a stopped node without modifying it.
  */
-    static RocksIndex openReadOnly(Path folder) {
+    static RocksIndex openReadOnly(Path directory) {
         RocksDB.loadLibrary();
         try {
-            return new RocksIndex(folder, true);
+            return new RocksIndex(directory, true);
         } catch (RocksDBException e) {
             throw new IndexException(e);
         }
     }
 
-    private boolean isOurs() throws RocksDBException {
+    private boolean checkOrInitFormat() throws RocksDBException {
         if (db.get(IndexKeys.FORMAT) == null && db.get(IndexKeys.CHECKPOINT) == null) {
             // Write the format first, so that every non-empty index has it.
             db.put(unlogged, IndexKeys.FORMAT, FORMAT);
@@ -144,9 +144,9 @@ final class RocksIndex implements ShardIndex {
     }
 
     @Override
-    public Set<Long> deadIn(ShardId shard) {
+    public Set<Long> segmentsWithDeadRecords(ShardId shard) {
         Set<Long> segments = new HashSet<>();
-        scan(IndexKeys.deadOf(shard), (key, value) -> segments.add(IndexKeys.deadSegment(key)));
+        scan(IndexKeys.deadPrefix(shard), (key, value) -> segments.add(IndexKeys.deadSegment(key)));
         return segments;
     }
 
@@ -161,19 +161,19 @@ final class RocksIndex implements ShardIndex {
                 byte[] key = IndexKeys.tombstone(change.getKey());
                 set(batch, key, change.getValue().map(IndexKeys::encode));
             }
-            for (Dead dead : changes.died) {
-                batch.put(IndexKeys.dead(dead), NOTHING);
+            for (DeadRecord dead : changes.deadAdded) {
+                batch.put(IndexKeys.dead(dead), EMPTY_VALUE);
             }
-            for (Dead dead : changes.gone) {
+            for (DeadRecord dead : changes.deadRemoved) {
                 batch.delete(IndexKeys.dead(dead));
             }
             for (var change : changes.liveBytes.entrySet()) {
                 byte[] key = IndexKeys.live(change.getKey());
                 set(batch, key, change.getValue().map(IndexKeys::encode));
             }
-            for (var change : changes.forgotten.entrySet()) {
-                byte[] key = IndexKeys.forgotten(change.getKey());
-                set(batch, key, change.getValue() ? Optional.of(NOTHING) : Optional.empty());
+            for (var change : changes.obsolete.entrySet()) {
+                byte[] key = IndexKeys.obsolete(change.getKey());
+                set(batch, key, change.getValue() ? Optional.of(EMPTY_VALUE) : Optional.empty());
             }
             if (changes.checkpoint != null) {
                 batch.put(IndexKeys.CHECKPOINT, IndexKeys.encode(changes.checkpoint));
@@ -208,9 +208,9 @@ final class RocksIndex implements ShardIndex {
     }
 
     @Override
-    public Set<Long> forgotten() {
+    public Set<Long> obsoleteSegments() {
         Set<Long> segments = new HashSet<>();
-        scan(IndexKeys.FORGOTTEN, (key, value) -> segments.add(IndexKeys.segment(key)));
+        scan(IndexKeys.OBSOLETE, (key, value) -> segments.add(IndexKeys.segment(key)));
         return segments;
     }
 
@@ -220,8 +220,8 @@ final class RocksIndex implements ShardIndex {
     }
 
     @Override
-    public void notePublished(LogPoint upTo) {
-        note(IndexKeys.PUBLISHED, upTo);
+    public void markPublished(LogPoint upTo) {
+        putPosition(IndexKeys.PUBLISHED, upTo);
     }
 
     @Override
@@ -230,11 +230,11 @@ final class RocksIndex implements ShardIndex {
     }
 
     @Override
-    public void noteScrubbed(LogPoint upTo) {
-        note(IndexKeys.SCRUBBED, upTo);
+    public void markScrubbed(LogPoint upTo) {
+        putPosition(IndexKeys.SCRUBBED, upTo);
     }
 
-    private void note(byte[] key, LogPoint point) {
+    private void putPosition(byte[] key, LogPoint point) {
         try {
             db.put(unlogged, key, IndexKeys.encode(point));
         } catch (RocksDBException e) {
@@ -273,8 +273,8 @@ final class RocksIndex implements ShardIndex {
     }
 
     private void flush(boolean waiting) {
-        try (FlushOptions how = new FlushOptions().setWaitForFlush(waiting)) {
-            db.flush(how);
+        try (FlushOptions flushOptions = new FlushOptions().setWaitForFlush(waiting)) {
+            db.flush(flushOptions);
         } catch (RocksDBException e) {
             throw new IndexException(e);
         }
@@ -314,11 +314,11 @@ final class RocksIndex implements ShardIndex {
         }
     }
 
-    private static void deleteTree(Path folder) {
-        if (!Files.exists(folder)) {
+    private static void deleteTree(Path directory) {
+        if (!Files.exists(directory)) {
             return;
         }
-        try (var tree = Files.walk(folder)) {
+        try (var tree = Files.walk(directory)) {
             List<Path> deepestFirst = new ArrayList<>(tree.toList());
             deepestFirst.sort(Comparator.reverseOrder());
             for (Path path : deepestFirst) {

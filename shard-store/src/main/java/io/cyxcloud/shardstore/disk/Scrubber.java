@@ -15,7 +15,7 @@ final class Scrubber {
 
     private final SegmentFiles files;
     private final ShardIndex index;
-    private final SegmentUse use;
+    private final SegmentUsage usage;
     private final CommitLog log;
     private final EngineListener listener;
     private final AtomicLong corruptCount = new AtomicLong();
@@ -23,10 +23,10 @@ final class Scrubber {
     // Live bytes seen in the cursor's segment. Negative if the scan did not begin at the segment's start.
     private long seenBytes = Long.MIN_VALUE;
 
-    Scrubber(SegmentFiles files, Recovery.Result found, CommitLog log, EngineListener listener) {
+    Scrubber(SegmentFiles files, Recovery.Result recovered, CommitLog log, EngineListener listener) {
         this.files = files;
-        this.index = found.index();
-        this.use = found.use();
+        this.index = recovered.index();
+        this.usage = recovered.usage();
         this.log = log;
         this.listener = listener;
         this.cursor = index.scrubbed();
@@ -44,10 +44,10 @@ final class Scrubber {
  */
     int progressPermille() {
         LogPoint at = cursor;
-        long total = Math.max(1, use.sizeBytes());
+        long total = Math.max(1, usage.sizeBytes());
         long before =
-                use.all().headMap(at.segment()).values().stream()
-                        .mapToLong(SegmentUse.Use::sizeBytes)
+                usage.all().headMap(at.segment()).values().stream()
+                        .mapToLong(SegmentUsage.Sizes::sizeBytes)
                         .sum();
         return (int) Math.min(PERMILLE, (before + at.offset()) * PERMILLE / total);
     }
@@ -58,9 +58,9 @@ final class Scrubber {
  */
     long step(long bytes) throws IOException {
         LogPoint end = log.end();
-        Map.Entry<Long, SegmentUse.Use> segment = use.all().ceilingEntry(cursor.segment());
-        boolean over = segment == null || cursor.compareTo(end) >= 0;
-        if (over) {
+        Map.Entry<Long, SegmentUsage.Sizes> segment = usage.all().ceilingEntry(cursor.segment());
+        boolean passFinished = segment == null || cursor.compareTo(end) >= 0;
+        if (passFinished) {
             move(LogPoint.START);
             return 0;
         }
@@ -71,20 +71,20 @@ final class Scrubber {
         if (from.offset() == 0) {
             seenBytes = 0;
         }
-        Round round = new Round(bytes);
-        LogPoint reached = round.scan.scan(from, sizeBytes, round::verify);
-        if (round.full) {
+        ScrubStep scrubStep = new ScrubStep(bytes);
+        LogPoint reached = scrubStep.scan.scan(from, sizeBytes, scrubStep::verify);
+        if (scrubStep.budgetReached) {
             move(reached);
-            return round.verified;
+            return scrubStep.verified;
         }
         boolean sealed = segment.getKey() < end.segment();
-        if (sealed && seenBytes >= 0 && seenBytes < use.liveBytes(segment.getKey())) {
+        if (sealed && seenBytes >= 0 && seenBytes < usage.liveBytes(segment.getKey())) {
             // The scan skipped a live record with a damaged header.
             verifySegment(segment.getKey());
         }
         seenBytes = Long.MIN_VALUE;
         move(new LogPoint(segment.getKey() + 1, 0));
-        return round.verified;
+        return scrubStep.verified;
     }
 
     /**
@@ -92,7 +92,7 @@ final class Scrubber {
  */
     void verifySegment(long segment) {
         index.forEach((shard, entry) -> {
-            if (entry.at().segment() == segment) {
+            if (entry.position().segment() == segment) {
                 verify(shard, entry);
             }
         });
@@ -100,16 +100,16 @@ final class Scrubber {
 
     private void move(LogPoint to) {
         cursor = to;
-        index.noteScrubbed(to);
+        index.markScrubbed(to);
     }
 
-    private final class Round {
+    private final class ScrubStep {
         final SegmentScan scan = new SegmentScan(files);
         final long bytes;
         long verified;
-        boolean full;
+        boolean budgetReached;
 
-        Round(long bytes) {
+        ScrubStep(long bytes) {
             this.bytes = bytes;
         }
 
@@ -131,7 +131,7 @@ final class Scrubber {
                 }
             }
             if (verified >= bytes) {
-                full = true;
+                budgetReached = true;
                 scan.stop();
             }
         }
@@ -144,7 +144,7 @@ final class Scrubber {
             boolean same = index.find(shard).filter(entry::equals).isPresent();
             if (same && e.failure() == ShardFailure.CORRUPT) {
                 corruptCount.incrementAndGet();
-                listener.corrupt(shard, String.valueOf(e.getMessage()));
+                listener.onCorrupt(shard, String.valueOf(e.getMessage()));
             }
         }
     }

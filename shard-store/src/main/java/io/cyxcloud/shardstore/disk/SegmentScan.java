@@ -22,7 +22,7 @@ final class SegmentScan {
         void accept(RecordHeader header, LogPoint at) throws IOException;
     }
 
-    private record Found(RecordHeader header, LogPoint at) {}
+    private record LocatedRecord(RecordHeader header, LogPoint at) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(SegmentScan.class);
 
@@ -68,7 +68,7 @@ final class SegmentScan {
         window.limit(0);
         unreadable = 0;
         stopped = false;
-        List<Found> doubtful = new ArrayList<>();
+        List<LocatedRecord> maybeTorn = new ArrayList<>();
         while (at.offset() + RecordCodec.HEADER_BYTES <= sizeBytes
                 && unreadable < UNREADABLE_MAX
                 && !stopped) {
@@ -77,20 +77,20 @@ final class SegmentScan {
                 at = at.plus(RecordCodec.ALIGNMENT_BYTES);
                 continue;
             }
-            Found found = new Found(header.get(), at);
+            LocatedRecord found = new LocatedRecord(header.get(), at);
             at = at.plus(found.header.recordBytes());
             smallRecords = found.header.recordBytes() < WINDOW_BYTES / 2;
-            if (at.offset() > verifyFrom && !payloadSound(found)) {
-                doubtful.add(found);
+            if (at.offset() > verifyFrom && !isPayloadIntact(found)) {
+                maybeTorn.add(found);
                 continue;
             }
             if (!found.at.equals(end)) {
                 LOG.warn("segment {}: damaged between {} and {}", from.segment(), end, found.at);
             }
-            for (Found earlier : doubtful) {
+            for (LocatedRecord earlier : maybeTorn) {
                 torn.accept(earlier.header, earlier.at);
             }
-            doubtful.clear();
+            maybeTorn.clear();
             visitor.accept(found.header, found.at);
             end = at;
         }
@@ -140,7 +140,7 @@ final class SegmentScan {
             return true;
         } catch (IOException e) {
             window.clear().limit(0);
-            if (!DiskTrouble.isMedia(e)) {
+            if (!DiskErrors.isMediaError(e)) {
                 throw e;
             }
             return false;
@@ -150,7 +150,7 @@ final class SegmentScan {
     /**
  * Verifies the payload. Must be called right after reading the header, whose page holds the block checksums.
  */
-    private boolean payloadSound(Found found) throws IOException {
+    private boolean isPayloadIntact(LocatedRecord found) throws IOException {
         int sizeBytes = found.header.sizeBytes();
         int blockCount = ShardLimits.blockCount(sizeBytes);
         ByteBuffer page = window.slice((int) (found.at.offset() - windowFrom), headerBytes(found));
@@ -162,7 +162,7 @@ final class SegmentScan {
             try {
                 files.read(found.at, found.header.payloadOffset() + (long) from, block);
             } catch (IOException e) {
-                if (!DiskTrouble.isMedia(e)) {
+                if (!DiskErrors.isMediaError(e)) {
                     throw e;
                 }
                 return false;
@@ -176,7 +176,7 @@ final class SegmentScan {
         return true;
     }
 
-    private static int headerBytes(Found found) {
+    private static int headerBytes(LocatedRecord found) {
         return found.header.payloadOffset();
     }
 }

@@ -112,32 +112,32 @@ final class SegmentWriter implements AutoCloseable {
     List<LogPoint> append(List<PendingRecord> records) throws IOException {
         long bytes = records.stream().mapToLong(PendingRecord::recordBytes).sum();
         reserve(end.offset() + bytes);
-        List<LogPoint> places = new ArrayList<>(records.size());
+        List<LogPoint> positions = new ArrayList<>(records.size());
         LogPoint at = end;
         long flushed = end.offset();
         buffer.clear();
         for (PendingRecord record : records) {
             RecordCodec.encode(record.header(), at, record.crcs(), buffer);
             int index = record.payload().readerIndex();
-            int left = record.payload().readableBytes();
-            while (left > 0) {
+            int remaining = record.payload().readableBytes();
+            while (remaining > 0) {
                 flushed = flushWhenFull(flushed);
-                int step = Math.min(left, buffer.remaining());
+                int step = Math.min(remaining, buffer.remaining());
                 ByteBuffer part = buffer.slice(buffer.position(), step);
                 record.payload().getBytes(index, part);
                 buffer.position(buffer.position() + step);
                 index += step;
-                left -= step;
+                remaining -= step;
             }
             pad();
             flushed = flushWhenFull(flushed);
-            places.add(at);
+            positions.add(at);
             at = at.plus(record.recordBytes());
         }
         flush(flushed);
         file.sync();
         end = at;
-        return places;
+        return positions;
     }
 
     /**

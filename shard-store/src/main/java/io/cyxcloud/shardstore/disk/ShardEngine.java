@@ -45,44 +45,44 @@ public final class ShardEngine implements AutoCloseable {
     private final AutoCloseable lock;
     private final SegmentFiles files;
     private final ShardIndex index;
-    private final SegmentUse use;
+    private final SegmentUsage usage;
     private final CommitLog log;
     private final Committer committer;
     private final PutVerifier verifier;
     private final WriteGate gate;
     private final ShardReader reader;
     private final Scrubber scrubber;
-    private final Upkeep upkeep;
+    private final DiskMaintenance maintenance;
     private final LogPoint openedAt;
-    private final Lifetime life = new Lifetime();
-    private final LatencyWindow writes = new LatencyWindow();
+    private final CloseGuard closeGuard = new CloseGuard();
+    private final LatencyWindow writeLatencies = new LatencyWindow();
     private final EngineListener listener;
     private volatile @Nullable String lostReason;
 
     /**
  * Calls {@link #open(Path, EngineConfig, EngineListener, InstantSource)} without a listener.
  */
-    public static ShardEngine open(Path folder, EngineConfig config) {
-        return open(folder, config, EngineListener.none(), InstantSource.system());
+    public static ShardEngine open(Path directory, EngineConfig config) {
+        return open(directory, config, EngineListener.none(), InstantSource.system());
     }
 
     /**
  * Opens the directory, creating it if needed, and replays the part of the log that is not yet indexed.
- * @throws StorageFolderException if the directory is in use or unreadable
+ * @throws StorageDirectoryException if the directory is in use or unreadable
  */
     public static ShardEngine open(
-            Path folder, EngineConfig config, EngineListener listener, InstantSource clock) {
-        FolderLock lock = FolderLock.take(folder);
+            Path directory, EngineConfig config, EngineListener listener, InstantSource clock) {
+        DirectoryLock lock = DirectoryLock.acquire(directory);
         try {
             SegmentFiles files =
-                    new DiskSegmentFiles(folder.resolve("segments"), config.directWrites());
-            IndexSource source = IndexSource.rocks(folder.resolve("index"));
-            String name = String.valueOf(folder.getFileName());
+                    new DiskSegmentFiles(directory.resolve("segments"), config.directWrites());
+            IndexSource source = IndexSource.rocks(directory.resolve("index"));
+            String name = String.valueOf(directory.getFileName());
             return new ShardEngine(name, files, source, config, listener, clock, lock);
         } catch (IOException | ShardIndex.IndexException e) {
             lock.close();
-            throw new StorageFolderException(
-                    "directory " + folder + " cannot be read: " + e.getMessage(), e);
+            throw new StorageDirectoryException(
+                    "directory " + directory + " cannot be read: " + e.getMessage(), e);
         } catch (RuntimeException e) {
             lock.close();
             throw e;
@@ -91,14 +91,14 @@ public final class ShardEngine implements AutoCloseable {
 
     /**
  * Visits the shards in a directory's index, for a disk that is otherwise unusable.
- * @throws StorageFolderException if the index is also unreadable
+ * @throws StorageDirectoryException if the index is also unreadable
  */
-    public static void readIndex(Path folder, Consumer<ShardId> visitor) {
-        try (ShardIndex index = RocksIndex.openReadOnly(folder.resolve("index"))) {
+    public static void readIndex(Path directory, Consumer<ShardId> visitor) {
+        try (ShardIndex index = RocksIndex.openReadOnly(directory.resolve("index"))) {
             index.forEach((shard, entry) -> visitor.accept(shard));
         } catch (ShardIndex.IndexException e) {
-            throw new StorageFolderException(
-                    "directory " + folder + " cannot be read: " + e.getMessage(), e);
+            throw new StorageDirectoryException(
+                    "directory " + directory + " cannot be read: " + e.getMessage(), e);
         }
     }
 
@@ -121,33 +121,33 @@ public final class ShardEngine implements AutoCloseable {
         this.listener = listener;
         this.files = files;
         // At most one batch at the end of the log can be torn.
-        Recovery.Result found = Recovery.run(files, source, config.batchBytesMax());
-        this.index = found.index();
-        this.use = found.use();
-        this.openedAt = found.end();
+        Recovery.Result recovered = Recovery.run(files, source, config.batchBytesMax());
+        this.index = recovered.index();
+        this.usage = recovered.usage();
+        this.openedAt = recovered.end();
         try {
-            this.log = new CommitLog(files, found, config, listener, this::suspect);
+            this.log = new CommitLog(files, recovered, config, listener, this::markSuspect);
         } catch (IOException e) {
             index.close();
             throw e;
         }
         this.gate = new WriteGate(config);
-        this.reader = new ShardReader(files, index, this::suspect);
+        this.reader = new ShardReader(files, index, this::markSuspect);
         this.committer = new Committer(name, log, config);
         this.verifier = new PutVerifier(name, files, index, config, committer::enqueue);
-        this.scrubber = new Scrubber(files, found, log, listener);
-        this.upkeep =
-                new Upkeep(
+        this.scrubber = new Scrubber(files, recovered, log, listener);
+        this.maintenance =
+                new DiskMaintenance(
                         name,
-                        new DiskProbe(name, files, use, this::suspect, this::lose),
+                        new DiskProbe(name, files, usage, this::markSuspect, this::markLost),
                         new Compactor(
-                                files, found, log, config.upkeep().garbagePercentMin(), listener),
+                                files, recovered, log, config.maintenance().garbagePercentMin(), listener),
                         scrubber,
-                        use,
-                        config.upkeep(),
+                        usage,
+                        config.maintenance(),
                         this::checkSpace);
         committer.start();
-        upkeep.start();
+        maintenance.start();
     }
 
     /**
@@ -162,14 +162,14 @@ public final class ShardEngine implements AutoCloseable {
                 || blake3.size() != ShardLimits.HASH_SIZE_BYTES) {
             payload.release();
             return CompletableFuture.failedFuture(
-                    new ShardException(ShardFailure.REFUSED, "invalid size or hash for a shard of " + sizeBytes + " bytes"));
+                    new ShardException(ShardFailure.REJECTED, "invalid size or hash for a shard of " + sizeBytes + " bytes"));
         }
         RecordHeader header =
                 new RecordHeader(RecordKind.SHARD, id, sizeBytes, blake3, clock.millis());
         long startNanos = System.nanoTime();
         CompletableFuture<Void> done =
                 submit(PendingRecord.Purpose.PUT, header, payload, verifier::submit);
-        var _ = done.thenRun(() -> writes.record(System.nanoTime() - startNanos));
+        var _ = done.thenRun(() -> writeLatencies.record(System.nanoTime() - startNanos));
         return done;
     }
 
@@ -188,14 +188,14 @@ public final class ShardEngine implements AutoCloseable {
  * @throws ShardException NOT_FOUND, CORRUPT, REFUSED for a range outside the shard, or UNAVAILABLE on an I/O error or after {@link #close}
  */
     public ShardSlice read(ShardId id, int offset, int lengthBytes) {
-        return life.within(() -> reader.read(id, offset, lengthBytes));
+        return closeGuard.callIfOpen(() -> reader.read(id, offset, lengthBytes));
     }
 
     /**
  * Returns a shard's size and hash from the index, without reading its data.
  */
     public Optional<ShardStat> stat(ShardId id) {
-        return life.within(() -> index.find(id).map(e -> new ShardStat(e.sizeBytes(), e.blake3())));
+        return closeGuard.callIfOpen(() -> index.find(id).map(e -> new ShardStat(e.sizeBytes(), e.blake3())));
     }
 
     /**
@@ -214,7 +214,7 @@ public final class ShardEngine implements AutoCloseable {
  * Visits the shards after the given id (all if empty) in key order, until the visitor returns false. Blocks {@link #close} until it returns.
  */
     public void forEachAfter(Optional<ShardId> after, BiPredicate<ShardId, ShardStat> visitor) {
-        life.within(() -> {
+        closeGuard.callIfOpen(() -> {
             index.forEachAfter(
                     after, (id, e) -> visitor.test(id, new ShardStat(e.sizeBytes(), e.blake3())));
             return true;
@@ -225,7 +225,7 @@ public final class ShardEngine implements AutoCloseable {
  * Returns the size of all segments, including deleted shards that are not yet compacted.
  */
     public long usedBytes() {
-        return use.sizeBytes();
+        return usage.sizeBytes();
     }
 
     public long capacityBytes() {
@@ -237,7 +237,7 @@ public final class ShardEngine implements AutoCloseable {
  */
     public long availableBytes() {
         try {
-            return config.availableBytes(log.roomBytes());
+            return config.availableBytes(log.remainingBytes());
         } catch (IOException e) {
             return 0;
         }
@@ -251,23 +251,23 @@ public final class ShardEngine implements AutoCloseable {
         if (lost != null) {
             return new EngineHealth.Failed(lost);
         }
-        String fault = log.fault();
+        String fault = log.readOnlyReason();
         if (fault != null) {
             return new EngineHealth.Failed(fault);
         }
         try {
-            long room = log.roomBytes();
-            if (config.availableBytes(room) == 0 && upkeep.fault() == null) {
+            long remaining = log.remainingBytes();
+            if (config.availableBytes(remaining) == 0 && maintenance.degradedReason() == null) {
                 return new EngineHealth.Degraded(
-                        EngineHealth.FULL + Math.max(0, room) + " bytes left");
+                        EngineHealth.FULL + Math.max(0, remaining) + " bytes left");
             }
         } catch (IOException e) {
             return new EngineHealth.Failed("disk is not responding: " + e.getMessage());
         }
-        String upkeepFault = upkeep.fault();
-        return upkeepFault == null
+        String maintenanceError = maintenance.degradedReason();
+        return maintenanceError == null
                 ? new EngineHealth.Healthy()
-                : new EngineHealth.Degraded(upkeepFault);
+                : new EngineHealth.Degraded(maintenanceError);
     }
 
     /**
@@ -283,18 +283,18 @@ public final class ShardEngine implements AutoCloseable {
     public EngineReport report() {
         return new EngineReport(
                 config.capacityBytes(),
-                use.chargedBytes(),
-                use.liveBytes(),
+                usage.chargedBytes(),
+                usage.liveBytes(),
                 availableBytes(),
                 reader.latencies().takeP99Us(),
-                writes.takeP99Us(),
+                writeLatencies.takeP99Us(),
                 scrubber.progressPermille(),
                 scrubber.corruptCount());
     }
 
     private SpacePressure checkSpace() {
         files.restoreReserve(config.freeBytesMin());
-        return SpacePressure.of(use.chargedBytes(), availableBytes());
+        return SpacePressure.of(usage.chargedBytes(), availableBytes());
     }
 
     /**
@@ -304,13 +304,13 @@ public final class ShardEngine implements AutoCloseable {
         return lostReason != null;
     }
 
-    private void lose(String reason) {
+    private void markLost(String reason) {
         lostReason = reason;
-        listener.lost(reason);
+        listener.onDiskLost(reason);
     }
 
-    private void suspect(long segment) {
-        upkeep.suspect(segment);
+    private void markSuspect(long segment) {
+        maintenance.markSuspect(segment);
     }
 
     /**
@@ -332,18 +332,18 @@ public final class ShardEngine implements AutoCloseable {
     }
 
     /**
- * Returns the position last saved by {@link #notePublished}, or an earlier one after a crash.
+ * Returns the position last saved by {@link #markPublished}, or an earlier one after a crash.
  */
     public LogPoint published() {
-        return life.within(index::published);
+        return closeGuard.callIfOpen(index::published);
     }
 
     /**
  * Saves the position for {@link #published}. Not synced, so a crash may lose the latest value.
  */
-    public void notePublished(LogPoint upTo) {
-        life.within(() -> {
-            index.notePublished(upTo);
+    public void markPublished(LogPoint upTo) {
+        closeGuard.callIfOpen(() -> {
+            index.markPublished(upTo);
             return true;
         });
     }
@@ -359,9 +359,9 @@ public final class ShardEngine implements AutoCloseable {
                 (header, at) -> {
                     ShardId shard = header.shard();
                     Optional<LogPoint> now =
-                            life.within(() ->
+                            closeGuard.callIfOpen(() ->
                                     switch (header.kind()) {
-                                        case SHARD -> index.find(shard).map(IndexEntry::at);
+                                        case SHARD -> index.find(shard).map(IndexEntry::position);
                                         case TOMBSTONE -> index.tombstone(shard);
                                     });
                     if (now.equals(Optional.of(at))) {
@@ -375,7 +375,7 @@ public final class ShardEngine implements AutoCloseable {
  */
     @Override
     public void close() {
-        if (!life.end()) {
+        if (!closeGuard.close()) {
             return;
         }
         // Retry on interrupt, so that no thread is still using the index when it is closed.
@@ -384,7 +384,7 @@ public final class ShardEngine implements AutoCloseable {
             try {
                 verifier.close();
                 committer.close();
-                upkeep.close();
+                maintenance.close();
                 break;
             } catch (InterruptedException e) {
                 interrupted = true;
@@ -410,7 +410,7 @@ public final class ShardEngine implements AutoCloseable {
         try {
             lock.close();
         } catch (Exception e) {
-            throw new StorageFolderException("failed to release the directory lock: " + e.getMessage(), e);
+            throw new StorageDirectoryException("failed to release the directory lock: " + e.getMessage(), e);
         }
     }
 
@@ -420,12 +420,12 @@ public final class ShardEngine implements AutoCloseable {
             ByteBuf payload,
             Consumer<PendingRecord> start) {
         try {
-            return life.within(() -> {
-                gate.enter(header);
+            return closeGuard.callIfOpen(() -> {
+                gate.acquire(header);
                 CompletableFuture<Void> done = new CompletableFuture<>();
                 start.accept(
                         new PendingRecord(
-                                purpose, header, payload, () -> gate.leave(header), done));
+                                purpose, header, payload, () -> gate.release(header), done));
                 return done;
             });
         } catch (ShardException e) {

@@ -25,7 +25,7 @@ interface ShardIndex extends AutoCloseable {
     /**
  * A superseded or deleted shard record that is still in a segment.
  */
-    record Dead(ShardId shard, long segment) {}
+    record DeadRecord(ShardId shard, long segment) {}
 
     /**
  * Returns a shard's entry, or empty if it was never stored or has been deleted.
@@ -40,7 +40,7 @@ interface ShardIndex extends AutoCloseable {
     /**
  * Returns the segments with dead records of a shard. May include deleted segments.
  */
-    Set<Long> deadIn(ShardId shard);
+    Set<Long> segmentsWithDeadRecords(ShardId shard);
 
     /**
  * Applies the changes atomically.
@@ -60,21 +60,21 @@ interface ShardIndex extends AutoCloseable {
     /**
  * Returns the obsolete segments, whose files may be deleted but might still exist.
  */
-    Set<Long> forgotten();
+    Set<Long> obsoleteSegments();
 
     /**
  * Returns the position up to which records are known to be published; initially the start of the log.
  */
     LogPoint published();
 
-    void notePublished(LogPoint upTo);
+    void markPublished(LogPoint upTo);
 
     /**
  * Returns the scrubber's cursor; initially the start of the log.
  */
     LogPoint scrubbed();
 
-    void noteScrubbed(LogPoint upTo);
+    void markScrubbed(LogPoint upTo);
 
     /**
  * Visits a snapshot of the shards after the given id (all if empty) in id order, until the visitor returns false.

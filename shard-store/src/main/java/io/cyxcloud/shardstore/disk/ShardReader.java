@@ -13,17 +13,17 @@ import java.util.function.LongConsumer;
 final class ShardReader {
     private final SegmentFiles files;
     private final ShardIndex index;
-    private final LongConsumer suspect;
+    private final LongConsumer onSuspectSegment;
     private final LatencyWindow latencies = new LatencyWindow();
 
     /**
  * Creates a reader.
- * @param suspect receives each segment on which a read fails with a media error
+ * @param onSuspectSegment receives each segment on which a read fails with a media error
  */
-    ShardReader(SegmentFiles files, ShardIndex index, LongConsumer suspect) {
+    ShardReader(SegmentFiles files, ShardIndex index, LongConsumer onSuspectSegment) {
         this.files = files;
         this.index = index;
-        this.suspect = suspect;
+        this.onSuspectSegment = onSuspectSegment;
     }
 
     LatencyWindow latencies() {
@@ -59,13 +59,13 @@ final class ShardReader {
     private ShardSlice read(ShardId id, IndexEntry entry, int offset, int lengthBytes) {
         if (offset < 0 || lengthBytes < 0 || offset > entry.sizeBytes() - (long) lengthBytes) {
             throw new ShardException(
-                    ShardFailure.REFUSED, "invalid range " + offset + "+" + lengthBytes + " of " + id);
+                    ShardFailure.REJECTED, "invalid range " + offset + "+" + lengthBytes + " of " + id);
         }
         try {
             return RecordReader.read(files, id, entry, offset, lengthBytes);
         } catch (ShardException e) {
-            if (e.getCause() instanceof IOException cause && DiskTrouble.isMedia(cause)) {
-                suspect.accept(entry.at().segment());
+            if (e.getCause() instanceof IOException cause && DiskErrors.isMediaError(cause)) {
+                onSuspectSegment.accept(entry.position().segment());
             }
             throw e;
         }

@@ -22,16 +22,16 @@ final class WriteGate {
     /**
  * Acquires a queue slot or throws BUSY.
  */
-    void enter(RecordHeader header) {
+    void acquire(RecordHeader header) {
         long bytesNow = bytes.addAndGet(header.recordBytes());
         int countNow = count.incrementAndGet();
         if (bytesNow > config.queueBytesMax() || countNow > config.queueCountMax()) {
-            leave(header);
+            release(header);
             throw new ShardException(ShardFailure.BUSY, "write queue full", BUSY_RETRY_MS, null);
         }
     }
 
-    void leave(RecordHeader header) {
+    void release(RecordHeader header) {
         bytes.addAndGet(-header.recordBytes());
         count.decrementAndGet();
     }

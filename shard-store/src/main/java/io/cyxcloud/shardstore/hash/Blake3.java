@@ -111,7 +111,7 @@ public final class Blake3 {
  * @throws IllegalArgumentException if the sizes differ
  */
     public static List<Bytes> hashAll(List<MemorySegment> inputs) {
-        return new EqualInputs(inputs).digests();
+        return new Blake3Batch(inputs).digests();
     }
 
     /**

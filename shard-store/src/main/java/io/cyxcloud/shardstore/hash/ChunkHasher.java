@@ -48,7 +48,7 @@ interface ChunkHasher {
  * @param endFlags additional flags for the last block
  * @param out receives eight words per input, starting at {@code at} and {@code stride} words apart
  */
-    void pieces(
+    void partialChunks(
             MemorySegment[] inputs,
             long offset,
             int bytes,

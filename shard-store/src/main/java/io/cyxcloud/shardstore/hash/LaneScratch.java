@@ -21,7 +21,7 @@ import jdk.incubator.vector.VectorSpecies;
  * | addresses of the 16 vectors that start at the first chaining value |
  * </pre>
  * 
- * Confined to one thread between {@link #borrow} and {@link #giveBack}. Instances are pooled because
+ * Confined to one thread between {@link #borrow} and {@link #release}. Instances are pooled because
  * allocating one costs as much as hashing 4 KiB.
  */
 final class LaneScratch {
@@ -41,10 +41,10 @@ final class LaneScratch {
     /**
  * Additional concurrent threads allocate their own scratch memory, 20 KiB each.
  */
-    private static final int KEPT_MAX = 64;
+    private static final int POOL_SIZE_MAX = 64;
 
     private static final int ALIGNMENT_BYTES = 64;
-    private static final ArrayBlockingQueue<LaneScratch> KEPT = new ArrayBlockingQueue<>(KEPT_MAX);
+    private static final ArrayBlockingQueue<LaneScratch> POOL = new ArrayBlockingQueue<>(POOL_SIZE_MAX);
 
     private static final long CV_AT = (long) BLOCK_WORDS * VECTOR_BYTES;
     private static final long COUNTERS_AT = CV_AT + (long) CV_WORDS * VECTOR_BYTES;
@@ -63,12 +63,12 @@ final class LaneScratch {
     }
 
     static LaneScratch borrow() {
-        LaneScratch kept = KEPT.poll();
-        return kept == null ? new LaneScratch() : kept;
+        LaneScratch pooled = POOL.poll();
+        return pooled == null ? new LaneScratch() : pooled;
     }
 
-    void giveBack() {
-        var _ = KEPT.offer(this);
+    void release() {
+        var _ = POOL.offer(this);
     }
 
     long message() {

@@ -24,7 +24,7 @@ final class ScalarChunkHasher implements ChunkHasher {
             int at,
             int stride) {
         for (int chunk = 0; chunk < count; chunk++) {
-            pieces(
+            partialChunks(
                     inputs,
                     offset + (long) chunk * CHUNK_BYTES,
                     CHUNK_BYTES,
@@ -39,7 +39,7 @@ final class ScalarChunkHasher implements ChunkHasher {
     }
 
     @Override
-    public void pieces(
+    public void partialChunks(
             MemorySegment[] inputs,
             long offset,
             int bytes,

@@ -56,21 +56,21 @@ final class VectorChunkHasher implements ChunkHasher {
                     scratch.setCounter(lane, firstCounter + chunk);
                     targets[lane++] = at + i * stride + chunk * CV_WORDS;
                     if (lane == LANES) {
-                        wholeChunks(scratch, lane, key, modeFlags, out, targets);
+                        hashFullChunks(scratch, lane, key, modeFlags, out, targets);
                         lane = 0;
                     }
                 }
             }
             if (lane > 0) {
-                wholeChunks(scratch, lane, key, modeFlags, out, targets);
+                hashFullChunks(scratch, lane, key, modeFlags, out, targets);
             }
         } finally {
-            scratch.giveBack();
+            scratch.release();
             Reference.reachabilityFence(inputs);
         }
     }
 
-    private static void wholeChunks(
+    private static void hashFullChunks(
             LaneScratch scratch, int used, int[] key, int modeFlags, int[] out, int[] targets) {
         scratch.repeatFirstSource(used);
         scratch.setKey(key);
@@ -79,7 +79,7 @@ final class VectorChunkHasher implements ChunkHasher {
     }
 
     @Override
-    public void pieces(
+    public void partialChunks(
             MemorySegment[] inputs,
             long offset,
             int bytes,
@@ -106,7 +106,7 @@ final class VectorChunkHasher implements ChunkHasher {
                 scratch.copyChainingValues(used, out, targets);
             }
         } finally {
-            scratch.giveBack();
+            scratch.release();
             Reference.reachabilityFence(inputs);
         }
     }
@@ -168,20 +168,20 @@ final class VectorChunkHasher implements ChunkHasher {
                     scratch.stageBlock(lane, cvs, from);
                     targets[lane++] = to;
                     if (lane == LANES) {
-                        parentNodes(scratch, lane, key, modeFlags, cvs, targets);
+                        hashParentNodes(scratch, lane, key, modeFlags, cvs, targets);
                         lane = 0;
                     }
                 }
             }
             if (lane > 0) {
-                parentNodes(scratch, lane, key, modeFlags, cvs, targets);
+                hashParentNodes(scratch, lane, key, modeFlags, cvs, targets);
             }
         } finally {
-            scratch.giveBack();
+            scratch.release();
         }
     }
 
-    private static void parentNodes(
+    private static void hashParentNodes(
             LaneScratch scratch, int used, int[] key, int modeFlags, int[] cvs, int[] targets) {
         scratch.setKey(key);
         compressBlock(scratch, 0, BLOCK_BYTES, modeFlags | Compression.PARENT);

@@ -6,7 +6,7 @@ package io.cyxcloud.shardstore.inventory;
 final class ForeignLogException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    ForeignLogException(long strangers, long onDisk) {
-        super("metadata has no record of " + strangers + " of " + onDisk + " shards on the disks");
+    ForeignLogException(long unknownCount, long onDisk) {
+        super("metadata has no record of " + unknownCount + " of " + onDisk + " shards on the disks");
     }
 }

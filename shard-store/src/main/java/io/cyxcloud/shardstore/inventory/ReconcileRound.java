@@ -10,11 +10,11 @@ import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.inventory.core.Difference;
 import io.cyxcloud.shardstore.inventory.core.Difference.Absent;
-import io.cyxcloud.shardstore.inventory.core.Difference.Misfit;
+import io.cyxcloud.shardstore.inventory.core.Difference.SizeMismatch;
 import io.cyxcloud.shardstore.inventory.core.Difference.Uncounted;
 import io.cyxcloud.shardstore.inventory.core.PairedInventories;
 import io.cyxcloud.shardstore.inventory.core.ShardPair;
-import io.cyxcloud.shardstore.kafka.ShardFacts;
+import io.cyxcloud.shardstore.kafka.ShardEventSink;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.cyxcloud.shardstore.protocol.ShardRange;
@@ -44,60 +44,60 @@ final class ReconcileRound {
     private static final String REPORTER = "inventory";
 
     private static final Logger LOG = LoggerFactory.getLogger(ReconcileRound.class);
-    private static final int LOOKED_AT_AGAIN_TOGETHER = 500;
-    private static final int PACE_SHARDS = 1_000;
+    private static final int RECHECK_BATCH_SIZE = 500;
+    private static final int THROTTLE_BATCH_SIZE = 1_000;
 
     /**
  * A shard that keeps changing for this many attempts is left for the next round.
  */
-    private static final int TELLINGS_MAX = 5;
+    private static final int PUBLISH_ATTEMPTS_MAX = 5;
 
     /**
  * Minimum number of unknown shards at which a majority of them indicates a foreign log.
  */
-    static final int STRANGERS_MIN = 20;
+    static final int UNKNOWN_COUNT_MIN = 20;
 
     /**
  * The counters of one round.
  */
-    record Outcome(long compared, int differing, int missingTold, int storedTold) {}
+    record Outcome(long compared, int differing, int missingPublished, int storedPublished) {}
 
     private final NodeId self;
     private final LocalShards disks;
-    private final KnownShards metadata;
-    private final ShardFacts facts;
+    private final MetadataInventory metadata;
+    private final ShardEventSink eventSink;
     private final InstantSource clock;
     private final ReconcileLimits limits;
-    private final Pauses pauses;
+    private final ReconcileSleeper sleeper;
     private long compared;
     private long onDisk;
     private long known;
-    private long strangers;
+    private long unknownCount;
 
     /**
  * Set only after the first full scan.
  */
-    private boolean strangersToo;
+    private boolean includeUnknown;
 
     private int differing;
-    private int missingTold;
-    private int storedTold;
+    private int missingPublished;
+    private int storedPublished;
 
     ReconcileRound(
             NodeId self,
             LocalShards disks,
-            KnownShards metadata,
-            ShardFacts facts,
+            MetadataInventory metadata,
+            ShardEventSink eventSink,
             InstantSource clock,
             ReconcileLimits limits,
-            Pauses pauses) {
+            ReconcileSleeper sleeper) {
         this.self = self;
         this.disks = disks;
         this.metadata = metadata;
-        this.facts = facts;
+        this.eventSink = eventSink;
         this.clock = clock;
         this.limits = limits;
-        this.pauses = pauses;
+        this.sleeper = sleeper;
     }
 
     /**
@@ -105,90 +105,90 @@ final class ReconcileRound {
  * @throws ForeignLogException if the metadata knows few of the shards on the disks; no unknown shard has been published
  */
     Outcome run() {
-        lookAt(pair -> {
+        scan(pair -> {
             count(pair);
-            return !isStranger(pair);
+            return !isUnknown(pair);
         });
         if (isForeign()) {
-            throw new ForeignLogException(strangers, onDisk);
+            throw new ForeignLogException(unknownCount, onDisk);
         }
-        if (strangers > 0) {
-            strangersToo = true;
-            lookAt(ReconcileRound::isStranger);
+        if (unknownCount > 0) {
+            includeUnknown = true;
+            scan(ReconcileRound::isUnknown);
         }
-        return new Outcome(compared, differing, missingTold, storedTold);
+        return new Outcome(compared, differing, missingPublished, storedPublished);
     }
 
-    private static boolean isStranger(ShardPair pair) {
+    private static boolean isUnknown(ShardPair pair) {
         return pair.onDisk() != null && pair.known() == null;
     }
 
     private boolean isForeign() {
-        boolean most = strangers >= STRANGERS_MIN && strangers * 2 > onDisk;
+        boolean most = unknownCount >= UNKNOWN_COUNT_MIN && unknownCount * 2 > onDisk;
         return most || (known == 0 && onDisk > 0);
     }
 
     /**
  * Scans both inventories and rechecks the differing pairs that match the filter.
  */
-    private void lookAt(Predicate<ShardPair> wanted) {
+    private void scan(Predicate<ShardPair> filter) {
         PairedInventories pairs =
                 new PairedInventories(
-                        new ListedShards(disks::list, ShardRange.all()), metadata.all());
-        List<ShardId> doubtful = new ArrayList<>();
-        for (long walked = 1; pairs.hasNext(); walked++) {
+                        new InventoryIterator(disks::list, ShardRange.all()), metadata.all());
+        List<ShardId> candidates = new ArrayList<>();
+        for (long scanned = 1; pairs.hasNext(); scanned++) {
             ShardPair pair = pairs.next();
-            if (wanted.test(pair) && pair.difference().isPresent()) {
-                doubtful.add(pair.shard());
+            if (filter.test(pair) && pair.difference().isPresent()) {
+                candidates.add(pair.shard());
             }
-            if (walked % PACE_SHARDS == 0) {
-                pauses.await(Duration.ofMillis(1_000L * PACE_SHARDS / limits.shardsPerSecondMax()));
+            if (scanned % THROTTLE_BATCH_SIZE == 0) {
+                sleeper.await(Duration.ofMillis(1_000L * THROTTLE_BATCH_SIZE / limits.shardsPerSecondMax()));
             }
-            if (doubtful.size() >= LOOKED_AT_AGAIN_TOGETHER) {
-                lookAgain(doubtful);
-                doubtful.clear();
+            if (candidates.size() >= RECHECK_BATCH_SIZE) {
+                recheck(candidates);
+                candidates.clear();
             }
         }
-        lookAgain(doubtful);
+        recheck(candidates);
     }
 
     private void count(ShardPair pair) {
         compared++;
         onDisk += pair.onDisk() != null ? 1 : 0;
         known += pair.known() != null ? 1 : 0;
-        strangers += isStranger(pair) ? 1 : 0;
+        unknownCount += isUnknown(pair) ? 1 : 0;
     }
 
-    private void lookAgain(List<ShardId> doubtful) {
-        if (doubtful.isEmpty()) {
+    private void recheck(List<ShardId> candidates) {
+        if (candidates.isEmpty()) {
             return;
         }
-        pauses.await(limits.settle());
-        for (ShardId shard : doubtful) {
-            pauses.await(Duration.ZERO);
+        sleeper.await(limits.settleTime());
+        for (ShardId shard : candidates) {
+            sleeper.await(Duration.ZERO);
             try {
-                lookAgain(shard);
+                recheck(shard);
             } catch (ShardException e) {
                 LOG.info("node {}: skipped reconciling {}: {}", self, shard, e.getMessage());
             }
         }
     }
 
-    private void lookAgain(ShardId shard) {
-        Optional<HeldShard> word = metadata.find(shard);
-        ShardPair pair = new ShardPair(shard, disks.stat(shard).orElse(null), word.orElse(null));
+    private void recheck(ShardId shard) {
+        Optional<HeldShard> recorded = metadata.find(shard);
+        ShardPair pair = new ShardPair(shard, disks.stat(shard).orElse(null), recorded.orElse(null));
         Optional<Difference> difference = pair.difference();
-        if (difference.isEmpty() || (isStranger(pair) && !strangersToo)) {
+        if (difference.isEmpty() || (isUnknown(pair) && !includeUnknown)) {
             return;
         }
-        if (isCalledCorruptAndIs(difference.get())) {
+        if (isConfirmedCorrupt(difference.get())) {
             return;
         }
         differing++;
         switch (difference.get()) {
-            case Absent _, Uncounted _ -> tell(shard);
-            case Misfit misfit -> {
-                if (misfit.counts()) {
+            case Absent _, Uncounted _ -> publishDiskState(shard);
+            case SizeMismatch misfit -> {
+                if (misfit.counted()) {
                     String detail =
                             misfit.onDisk().sizeBytes() + " bytes, expected " + misfit.sizeBytes();
                     publish(new ShardCorrupt(shard, self, REPORTER, detail, clock.millis()));
@@ -200,13 +200,13 @@ final class ReconcileRound {
     /**
  * Returns whether a shard recorded as gone is corrupt on disk, in which case disk and metadata agree that it is unusable.
  */
-    private boolean isCalledCorruptAndIs(Difference difference) {
+    private boolean isConfirmedCorrupt(Difference difference) {
         return difference instanceof Uncounted uncounted
-                && uncounted.lastWord() == ShardState.GONE
-                && !isSound(uncounted.shard());
+                && uncounted.recordedState() == ShardState.GONE
+                && !isIntact(uncounted.shard());
     }
 
-    private boolean isSound(ShardId shard) {
+    private boolean isIntact(ShardId shard) {
         try {
             var _ = disks.verify(shard);
             return true;
@@ -221,26 +221,26 @@ final class ReconcileRound {
     /**
  * Publishes the shard's state on disk, repeating until the state is unchanged after the log accepts the event.
  */
-    private void tell(ShardId shard) {
-        for (int tellings = 0; tellings < TELLINGS_MAX; tellings++) {
-            Optional<ShardStat> said = disks.stat(shard);
-            if (said.isPresent()) {
-                ShardStat stat = said.get();
+    private void publishDiskState(ShardId shard) {
+        for (int attempt = 0; attempt < PUBLISH_ATTEMPTS_MAX; attempt++) {
+            Optional<ShardStat> published = disks.stat(shard);
+            if (published.isPresent()) {
+                ShardStat stat = published.get();
                 publish(
                         new ShardStored(
                                 shard, self, stat.sizeBytes(), stat.blake3(), clock.millis()));
-                storedTold++;
+                storedPublished++;
             } else {
                 publish(new ShardMissing(shard, self, REPORTER, clock.millis()));
-                missingTold++;
+                missingPublished++;
             }
-            if (disks.stat(shard).isPresent() == said.isPresent()) {
+            if (disks.stat(shard).isPresent() == published.isPresent()) {
                 return;
             }
         }
     }
 
     private void publish(ShardEvent event) {
-        var _ = facts.publish(event).join();
+        var _ = eventSink.publish(event).join();
     }
 }

@@ -1,7 +1,7 @@
 package io.cyxcloud.shardstore.inventory;
 
 import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.shardstore.kafka.ShardFacts;
+import io.cyxcloud.shardstore.kafka.ShardEventSink;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.CountDownLatch;
@@ -23,38 +23,38 @@ public final class Reconciliation implements AutoCloseable {
 
     private final NodeId self;
     private final LocalShards disks;
-    private final KnownShards known;
-    private final ShardFacts facts;
+    private final MetadataInventory known;
+    private final ShardEventSink eventSink;
     private final ReconcileLimits limits;
     private final CountDownLatch closing = new CountDownLatch(1);
     private final Thread thread;
 
     /**
  * Starts the reconciliation thread.
- * @param facts the same sink that receives the node's other events
+ * @param eventSink the same sink that receives the node's other events
  */
     public Reconciliation(
             NodeId self,
             LocalShards disks,
-            KnownShards known,
-            ShardFacts facts,
+            MetadataInventory known,
+            ShardEventSink eventSink,
             ReconcileLimits limits) {
         this.self = self;
         this.disks = disks;
         this.known = known;
-        this.facts = facts;
+        this.eventSink = eventSink;
         this.limits = limits;
         this.thread = Thread.ofVirtual().name("reconciliation-" + self).start(this::run);
     }
 
     private void run() {
         try {
-            await(jittered(limits.firstAfter().multipliedBy(3).dividedBy(4), 3));
+            await(jittered(limits.initialDelay().multipliedBy(3).dividedBy(4), 3));
             while (true) {
                 round();
-                await(jittered(limits.every(), 4));
+                await(jittered(limits.interval(), 4));
             }
-        } catch (Pauses.StoppedException e) {
+        } catch (ReconcileSleeper.StoppedException e) {
             LOG.debug("node {}: reconciliation stopped", self);
         }
     }
@@ -66,7 +66,7 @@ public final class Reconciliation implements AutoCloseable {
                                     self,
                                     disks,
                                     known,
-                                    facts,
+                                    eventSink,
                                     InstantSource.system(),
                                     limits,
                                     this::await)
@@ -76,7 +76,7 @@ public final class Reconciliation implements AutoCloseable {
             } else {
                 LOG.info("node {}: disks and metadata agree: {}", self, done);
             }
-        } catch (Pauses.StoppedException e) {
+        } catch (ReconcileSleeper.StoppedException e) {
             throw e;
         } catch (ForeignLogException e) {
             LOG.error("node {}: {}; not publishing them. Check that the node is using its own cluster's event log", self, e.getMessage());
@@ -96,10 +96,10 @@ public final class Reconciliation implements AutoCloseable {
     private void await(Duration pause) {
         try {
             if (closing.await(pause.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new Pauses.StoppedException();
+                throw new ReconcileSleeper.StoppedException();
             }
         } catch (InterruptedException e) {
-            throw new Pauses.StoppedException();
+            throw new ReconcileSleeper.StoppedException();
         }
     }
 

@@ -18,13 +18,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Tails the heartbeat topic on one thread for all nodes of a process, at one record per node per second. After a failure it reopens the reader at the current end offset.
  */
-public final class EventLogHeartbeats implements Heartbeats, AutoCloseable {
+public final class EventLogHeartbeats implements HeartbeatSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EventLogHeartbeats.class);
-    private static final long RETRY_PAUSE_MS = 1_000;
+    private static final long RETRY_BACKOFF_MS = 1_000;
     private static final Duration STOP_MAX = Duration.ofSeconds(5);
 
     private final KafkaAccess kafka;
-    private final Map<NodeId, Consumer<Heartbeat>> followers = new ConcurrentHashMap<>();
+    private final Map<NodeId, Consumer<Heartbeat>> subscribers = new ConcurrentHashMap<>();
     private final CountDownLatch closing = new CountDownLatch(1);
     private final Thread thread;
     private @Nullable EventTail<Heartbeat> tail;
@@ -41,9 +41,9 @@ public final class EventLogHeartbeats implements Heartbeats, AutoCloseable {
     }
 
     @Override
-    public Following follow(NodeId node, Consumer<Heartbeat> sink) {
-        followers.put(node, sink);
-        return () -> followers.remove(node, sink);
+    public Subscription subscribe(NodeId node, Consumer<Heartbeat> sink) {
+        subscribers.put(node, sink);
+        return () -> subscribers.remove(node, sink);
     }
 
     private EventTail<Heartbeat> open() {
@@ -54,12 +54,12 @@ public final class EventLogHeartbeats implements Heartbeats, AutoCloseable {
         EventTail<Heartbeat> current = first;
         while (true) {
             try {
-                current.run((position, timestampMs, beat) -> handOn(beat));
+                current.run((position, timestampMs, heartbeat) -> dispatch(heartbeat));
                 return; // The reader was closed.
             } catch (RuntimeException e) {
                 LOG.warn("failed to read heartbeats; retrying", e);
             }
-            @Nullable EventTail<Heartbeat> next = reopened();
+            @Nullable EventTail<Heartbeat> next = reopen();
             if (next == null) {
                 return;
             }
@@ -67,17 +67,17 @@ public final class EventLogHeartbeats implements Heartbeats, AutoCloseable {
         }
     }
 
-    private void handOn(Heartbeat beat) {
-        Consumer<Heartbeat> sink = followers.get(beat.node());
+    private void dispatch(Heartbeat heartbeat) {
+        Consumer<Heartbeat> sink = subscribers.get(heartbeat.node());
         if (sink != null) {
-            sink.accept(beat);
+            sink.accept(heartbeat);
         }
     }
 
-    private @Nullable EventTail<Heartbeat> reopened() {
+    private @Nullable EventTail<Heartbeat> reopen() {
         while (true) {
             try {
-                if (closing.await(RETRY_PAUSE_MS, TimeUnit.MILLISECONDS)) {
+                if (closing.await(RETRY_BACKOFF_MS, TimeUnit.MILLISECONDS)) {
                     return null;
                 }
                 EventTail<Heartbeat> next = open();

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class NodeCommandFeed implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeCommandFeed.class);
     private static final Duration POLL_MAX = Duration.ofSeconds(5);
-    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration RETRY_BACKOFF = Duration.ofSeconds(1);
     private static final Duration CLOSE_MAX = Duration.ofSeconds(10);
 
     /** A command has up to 1,000 shards. */
@@ -70,12 +70,12 @@ public final class NodeCommandFeed implements AutoCloseable {
                         consumer.assign(List.of(partition()));
                         assigned = true;
                     }
-                    turn();
+                    pollOnce();
                 } catch (WakeupException e) {
                     // The feed is closing.
                 } catch (KafkaException e) {
                     LOG.warn("node {}: failed to read commands; retrying: {}", node, e.toString());
-                    Thread.sleep(PAUSE);
+                    Thread.sleep(RETRY_BACKOFF);
                 }
             }
         } catch (InterruptedException e) {
@@ -83,7 +83,7 @@ public final class NodeCommandFeed implements AutoCloseable {
         } catch (RuntimeException e) {
             LOG.error("node {}: command consumer failed; restart the node to resume commands", node, e);
         } finally {
-            KafkaAccess.letGo(consumer);
+            KafkaAccess.closeQuickly(consumer);
         }
     }
 
@@ -94,17 +94,17 @@ public final class NodeCommandFeed implements AutoCloseable {
                 topic, RecordKeys.partition(RecordKeys.ofText(node.value()), count));
     }
 
-    private void turn() {
+    private void pollOnce() {
         ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL_MAX);
         for (ConsumerRecord<byte[], byte[]> record : records) {
-            take(record);
+            handle(record);
         }
         if (!records.isEmpty()) {
             consumer.commitSync();
         }
     }
 
-    private void take(ConsumerRecord<byte[], byte[]> record) {
+    private void handle(ConsumerRecord<byte[], byte[]> record) {
         NodeCommand command;
         try {
             command = decoder.read(record).orElse(null);

@@ -12,7 +12,7 @@ import io.cyxcloud.shardstore.disk.DurableChange;
 import io.cyxcloud.shardstore.disk.EngineListener;
 import io.cyxcloud.shardstore.disk.LogPoint;
 import io.cyxcloud.shardstore.disk.ShardEngine;
-import io.cyxcloud.shardstore.disk.StorageFolderException;
+import io.cyxcloud.shardstore.disk.StorageDirectoryException;
 import io.cyxcloud.shardstore.disk.StoredShard;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import java.io.UncheckedIOException;
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * 
  * <p>A dedicated thread does all appends, because they can block for seconds during an event log outage and must not stall event loops or the committer. It first republishes the changes between the checkpoint in the engine's index and the end of the log at startup, then publishes new changes from the committer. The checkpoint advances as appends are acknowledged.
  * 
- * <p>At {@code unpublishedCountMax} the node rejects new puts ({@link #saturated}), but puts already in the engine still complete. Failed appends are retried until the publisher closes. Reports that overflow the queue are dropped, because the next reader reports them again.
+ * <p>At {@code unpublishedCountMax} the node rejects new puts ({@link #isSaturated}), but puts already in the engine still complete. Failed appends are retried until the publisher closes. Reports that overflow the queue are dropped, because the next reader reports them again.
  */
 public final class ShardPublisher implements EngineListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ShardPublisher.class);
@@ -56,8 +56,8 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
 
     private static final int REPORT_COUNT_MAX = 256;
     private static final int REPLAY_WINDOW = 500;
-    private static final long RETRY_PAUSE_MS = 200;
-    private static final long MARK_PERIOD_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long RETRY_BACKOFF_MS = 200;
+    private static final long CHECKPOINT_PERIOD_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long POLL_MS = 250;
     private static final long CLOSE_WAIT_MS_MAX = 2_000;
 
@@ -69,19 +69,19 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
     }
 
     private final NodeId node;
-    private final ShardFacts facts;
+    private final ShardEventSink eventSink;
     private final InstantSource clock;
     private final int unpublishedCountMax;
-    private final Unpublished unpublished = new Unpublished();
-    private final BlockingQueue<Unpublished.Entry> fresh;
+    private final UnpublishedChanges unpublished = new UnpublishedChanges();
+    private final BlockingQueue<UnpublishedChanges.Entry> pending;
     // Bounded by the number of unpublished changes.
-    private final Queue<Unpublished.Entry> failed = new ConcurrentLinkedQueue<>();
+    private final Queue<UnpublishedChanges.Entry> failed = new ConcurrentLinkedQueue<>();
     private final BlockingQueue<ShardEvent> reports = new ArrayBlockingQueue<>(REPORT_COUNT_MAX);
     private final AtomicBoolean closing = new AtomicBoolean();
     private @Nullable Thread thread;
     private volatile @Nullable ShardEngine engine;
     // Confined to the publishing thread.
-    private boolean keepsMark = true;
+    private boolean checkpointEnabled = true;
 
     /**
  * Creates a publisher.
@@ -90,19 +90,19 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
  */
     public ShardPublisher(
             NodeId node,
-            ShardFacts facts,
+            ShardEventSink eventSink,
             InstantSource clock,
             int unpublishedCountMax,
             int putsInFlightMax) {
         this.node = node;
-        this.facts = facts;
+        this.eventSink = eventSink;
         this.clock = clock;
         this.unpublishedCountMax = unpublishedCountMax;
-        this.fresh = new ArrayBlockingQueue<>(unpublishedCountMax + putsInFlightMax);
+        this.pending = new ArrayBlockingQueue<>(unpublishedCountMax + putsInFlightMax);
     }
 
     /**
- * Starts publishing. Call once, with the engine that calls {@link #durable}.
+ * Starts publishing. Call once, with the engine that calls {@link #onDurable}.
  */
     public void start(ShardEngine engine) {
         this.engine = engine;
@@ -110,15 +110,15 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
     }
 
     @Override
-    public void durable(DurableChange change) {
-        if (!fresh.offer(unpublished.add(change))) {
+    public void onDurable(DurableChange change) {
+        if (!pending.offer(unpublished.add(change))) {
             // The change is not lost: its entry holds back the checkpoint, so the next start publishes it.
             LOG.error("publish queue is full; the event for {} is deferred until the next start", change.shard());
         }
     }
 
     @Override
-    public void corrupt(ShardId shard, String detail) {
+    public void onCorrupt(ShardId shard, String detail) {
         report(new ShardCorrupt(shard, node, REPORTER, detail, clock.millis()));
     }
 
@@ -126,16 +126,16 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
  * Reports the disk's shards as missing, as far as its index is still readable.
  */
     @Override
-    public void lost(String reason) {
+    public void onDiskLost(String reason) {
         LOG.error("node {}: {}", node, reason);
-        ShardEngine holder = engine;
-        if (holder != null) {
+        ShardEngine currentEngine = engine;
+        if (currentEngine != null) {
             Thread.ofPlatform()
                     .daemon()
                     .name("lost-disk-" + node)
                     .start(() ->
                             reportMissing(visitor ->
-                                    holder.forEach((shard, stat) -> visitor.accept(shard))));
+                                    currentEngine.forEach((shard, stat) -> visitor.accept(shard))));
         }
     }
 
@@ -147,10 +147,10 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
         AtomicLong count = new AtomicLong();
         try {
             shards.accept(shard -> {
-                reportSurely(new ShardMissing(shard, node, LOST_DISK, clock.millis()));
+                reportBlocking(new ShardMissing(shard, node, LOST_DISK, clock.millis()));
                 count.incrementAndGet();
             });
-        } catch (ShardException | StorageFolderException e) {
+        } catch (ShardException | StorageDirectoryException e) {
             LOG.warn("node {}: could not list all shards of a lost disk: {}", node, e.getMessage());
         }
         LOG.error("node {}: reported {} shards of a lost disk as missing", node, count);
@@ -159,7 +159,7 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
     /**
  * Returns whether the unpublished backlog is so large that puts must be rejected.
  */
-    public boolean saturated() {
+    public boolean isSaturated() {
         return unpublished.count() >= unpublishedCountMax;
     }
 
@@ -175,7 +175,7 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
     /**
  * Queues a report that would not be repeated if dropped. Blocks while the queue is full.
  */
-    public void reportSurely(ShardEvent event) {
+    public void reportBlocking(ShardEvent event) {
         try {
             boolean taken = false;
             while (!taken && !closing.get()) {
@@ -212,10 +212,10 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
                 replay(engine);
             } catch (UncheckedIOException | ShardException e) {
                 // Freeze the checkpoint so that the next start retries the replay. New changes are still published.
-                keepsMark = false;
+                checkpointEnabled = false;
                 LOG.error("node {}: failed to republish changes from before the restart", node, e);
             }
-            publishFresh(engine);
+            publishLoop(engine);
         } catch (InterruptedException | StoppedException e) {
             LOG.info("node {}: stopped with {} unpublished shard events", node, unpublished.count());
         } catch (RuntimeException e) {
@@ -231,32 +231,32 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
                 shard -> {
                     window.add(shard);
                     if (window.size() >= REPLAY_WINDOW) {
-                        publishAgain(engine, window);
+                        republish(engine, window);
                     }
                 });
-        publishAgain(engine, window);
-        engine.notePublished(engine.openedAt());
+        republish(engine, window);
+        engine.markPublished(engine.openedAt());
     }
 
     /**
  * Publishes the window and blocks until the event log has accepted all of it.
  */
-    private void publishAgain(ShardEngine engine, List<DurableChange> window) {
-        List<DurableChange> open = List.copyOf(window);
-        while (!open.isEmpty()) {
+    private void republish(ShardEngine engine, List<DurableChange> window) {
+        List<DurableChange> remaining = List.copyOf(window);
+        while (!remaining.isEmpty()) {
             List<CompletableFuture<?>> appends = new ArrayList<>();
-            open.forEach(shard -> appends.add(append(event(shard))));
-            List<DurableChange> again = new ArrayList<>();
-            for (int i = 0; i < open.size(); i++) {
+            remaining.forEach(shard -> appends.add(append(event(shard))));
+            List<DurableChange> retries = new ArrayList<>();
+            for (int i = 0; i < remaining.size(); i++) {
                 if (!succeeded(appends.get(i))) {
-                    again.add(open.get(i));
+                    retries.add(remaining.get(i));
                 }
             }
-            open = again;
+            remaining = retries;
         }
         if (!window.isEmpty()) {
             LOG.info("node {}: republished {} shard events", node, window.size());
-            engine.notePublished(window.getLast().end());
+            engine.markPublished(window.getLast().end());
             window.clear();
         }
     }
@@ -266,80 +266,80 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
             var _ = append.get();
             return true;
         } catch (ExecutionException e) {
-            pause();
+            backOff();
             return false;
         } catch (InterruptedException e) {
             throw new StoppedException();
         }
     }
 
-    private void pause() {
+    private void backOff() {
         if (closing.get()) {
             throw new StoppedException();
         }
         try {
-            TimeUnit.MILLISECONDS.sleep(RETRY_PAUSE_MS);
+            TimeUnit.MILLISECONDS.sleep(RETRY_BACKOFF_MS);
         } catch (InterruptedException e) {
             throw new StoppedException();
         }
     }
 
-    private void publishFresh(ShardEngine engine) throws InterruptedException {
-        LogPoint kept = engine.openedAt();
-        long keptNanos = System.nanoTime();
+    private void publishLoop(ShardEngine engine) throws InterruptedException {
+        LogPoint checkpointed = engine.openedAt();
+        long checkpointedNanos = System.nanoTime();
         while (!closing.get() || unpublished.count() > 0) {
-            Unpublished.Entry next = fresh.poll(POLL_MS, TimeUnit.MILLISECONDS);
+            UnpublishedChanges.Entry next = pending.poll(POLL_MS, TimeUnit.MILLISECONDS);
             if (next != null) {
                 publish(next);
             }
-            publishFailed();
+            retryFailed();
             publishReports();
-            LogPoint upTo = unpublished.upTo().orElse(kept);
-            boolean due = System.nanoTime() - keptNanos >= MARK_PERIOD_NANOS;
-            if (due && !upTo.equals(kept)) {
-                keepMark(engine, upTo);
-                kept = upTo;
-                keptNanos = System.nanoTime();
+            LogPoint upTo = unpublished.watermark().orElse(checkpointed);
+            boolean due = System.nanoTime() - checkpointedNanos >= CHECKPOINT_PERIOD_NANOS;
+            if (due && !upTo.equals(checkpointed)) {
+                checkpoint(engine, upTo);
+                checkpointed = upTo;
+                checkpointedNanos = System.nanoTime();
             }
         }
-        keepMark(engine, unpublished.upTo().orElse(kept));
+        checkpoint(engine, unpublished.watermark().orElse(checkpointed));
     }
 
     /**
  * Saves the published position. A failure only causes duplicate events after the next start.
  */
-    private void keepMark(ShardEngine engine, LogPoint upTo) {
-        if (!keepsMark) {
+    private void checkpoint(ShardEngine engine, LogPoint upTo) {
+        if (!checkpointEnabled) {
             return;
         }
         try {
-            engine.notePublished(upTo);
+            engine.markPublished(upTo);
         } catch (ShardException e) {
-            keepsMark = false;
+            checkpointEnabled = false;
             LOG.error("node {}: failed to save the published position {}", node, upTo, e);
         }
     }
 
-    private void publish(Unpublished.Entry entry) {
+    private void publish(UnpublishedChanges.Entry entry) {
         var _ =
                 append(event(entry.change))
                         .whenComplete((done, failure) -> {
                             if (failure == null) {
-                                unpublished.published(entry);
+                                unpublished.markPublished(entry);
                             } else {
                                 failed.add(entry);
                             }
                         });
     }
 
-    private void publishFailed() {
+    private void retryFailed() {
         int count = failed.size();
         if (count > 0) {
             LOG.warn("node {}: failed to publish {} shard events; retrying", node, count);
-            pause();
+            backOff();
         }
         for (int i = 0; i < count; i++) {
-            Unpublished.Entry entry = failed.poll();
+            UnpublishedChanges.Entry entry = failed.poll();
             if (entry != null) {
                 publish(entry);
             }
@@ -361,7 +361,7 @@ public final class ShardPublisher implements EngineListener, AutoCloseable {
 
     private CompletableFuture<?> append(ShardEvent event) {
         try {
-            return facts.publish(event);
+            return eventSink.publish(event);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

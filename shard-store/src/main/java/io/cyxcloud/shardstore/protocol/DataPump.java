@@ -11,7 +11,7 @@ import java.util.ArrayDeque;
  */
 public final class DataPump {
     private final Channel channel;
-    private final Runnable drained;
+    private final Runnable onDrained;
     private final ArrayDeque<Body> bodies = new ArrayDeque<>();
     private int frameBytesMax = FrameFormat.BODY_SIZE_BYTES_MAX;
     private boolean pumping;
@@ -20,11 +20,11 @@ public final class DataPump {
 
     /**
  * Creates a pump.
- * @param drained runs on the event loop when the channel has released the last slice
+ * @param onDrained runs on the event loop when the channel has released the last slice
  */
-    DataPump(Channel channel, Runnable drained) {
+    DataPump(Channel channel, Runnable onDrained) {
         this.channel = channel;
-        this.drained = drained;
+        this.onDrained = onDrained;
     }
 
     /**
@@ -33,15 +33,15 @@ public final class DataPump {
     public final class Body {
         private final long requestId;
         private final ByteBuf bytes;
-        private final Runnable over;
+        private final Runnable onDone;
         private int writes;
         private boolean ended;
         private boolean stopped;
 
-        private Body(long requestId, ByteBuf bytes, Runnable over) {
+        private Body(long requestId, ByteBuf bytes, Runnable onDone) {
             this.requestId = requestId;
             this.bytes = bytes;
-            this.over = over;
+            this.onDone = onDone;
         }
 
         /**
@@ -50,7 +50,7 @@ public final class DataPump {
         public void stop() {
             stopped = true;
             bodies.remove(this);
-            endIfOver();
+            finishIfDone();
         }
 
         /**
@@ -60,11 +60,11 @@ public final class DataPump {
             return writes > 0;
         }
 
-        private void endIfOver() {
+        private void finishIfDone() {
             if (!ended && writes == 0 && (stopped || !bytes.isReadable())) {
                 ended = true;
                 bytes.release();
-                over.run();
+                onDone.run();
             }
         }
 
@@ -82,9 +82,9 @@ public final class DataPump {
                                 progressNanos = System.nanoTime();
                                 writes--;
                                 writesPending--;
-                                endIfOver();
-                                if (idle()) {
-                                    drained.run();
+                                finishIfDone();
+                                if (isIdle()) {
+                                    onDrained.run();
                                 }
                             });
         }
@@ -99,17 +99,17 @@ public final class DataPump {
 
     /**
  * Queues a body and takes over one reference of {@code bytes}. Call {@link #pump()} afterwards.
- * @param over runs once on the event loop, after {@code bytes} is released
+ * @param onDone runs once on the event loop, after {@code bytes} is released
  */
-    public Body send(long requestId, ByteBuf bytes, Runnable over) {
-        if (idle()) {
+    public Body send(long requestId, ByteBuf bytes, Runnable onDone) {
+        if (isIdle()) {
             progressNanos = System.nanoTime();
         }
-        Body body = new Body(requestId, bytes, over);
+        Body body = new Body(requestId, bytes, onDone);
         if (bytes.isReadable()) {
             bodies.add(body);
         } else {
-            body.endIfOver();
+            body.finishIfDone();
         }
         return body;
     }
@@ -146,7 +146,7 @@ public final class DataPump {
         }
     }
 
-    public boolean idle() {
+    public boolean isIdle() {
         return bodies.isEmpty() && writesPending == 0;
     }
 

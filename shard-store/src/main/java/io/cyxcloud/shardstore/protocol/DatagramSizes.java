@@ -50,7 +50,7 @@ public final class DatagramSizes {
     /**
  * Returns the loopback size for a loopback address and {@code configured} otherwise.
  */
-    public static int towards(InetAddress address, int configured) {
+    public static int forAddress(InetAddress address, int configured) {
         return address.isLoopbackAddress() ? LOOPBACK_BYTES : configured;
     }
 

@@ -14,7 +14,7 @@ public sealed interface Frame {
     /**
  * The first frame of a request.
  */
-    sealed interface Opening extends Frame {}
+    sealed interface RequestStart extends Frame {}
 
     /**
  * The first frame in each direction, with the sender's versions and limits.
@@ -34,13 +34,13 @@ public sealed interface Frame {
         /**
  * Version 2 added delete, list, verify and health. Version 3 added tracing.
  */
-        public static final int VERSION_NOW = 3;
+        public static final int VERSION_CURRENT = 3;
 
         /**
  * Returns the HELLO of this build.
  */
         public static Hello of(int requestsMax, int bytesMax) {
-            return of(VERSION_NOW, requestsMax, bytesMax);
+            return of(VERSION_CURRENT, requestsMax, bytesMax);
         }
 
         /**
@@ -54,7 +54,7 @@ public sealed interface Frame {
         /**
  * Returns the newest version that both sides support. Throws {@link ShardException} (PROTOCOL) if there is none.
  */
-        public int agree(Hello other) {
+        public int negotiate(Hello other) {
             int agreed = Math.min(version, other.version);
             if (agreed < Math.max(versionMin, other.versionMin) || agreed < VERSION_FIRST) {
                 throw new ShardException(
@@ -73,7 +73,7 @@ public sealed interface Frame {
     /**
  * Starts a put. The shard follows as {@code lengthBytes} bytes of DATA.
  */
-    record PutBegin(long requestId, ShardId id, int lengthBytes, Bytes blake3) implements Opening {}
+    record PutBegin(long requestId, ShardId id, int lengthBytes, Bytes blake3) implements RequestStart {}
 
     /**
  * Payload bytes: a complete DATA frame when outbound, and any fragment of one when inbound. Fragments of a request arrive in order, with arbitrary boundaries. Owns one reference of the buffer.
@@ -88,7 +88,7 @@ public sealed interface Frame {
     /**
  * Requests the blocks that cover a range.
  */
-    record Get(long requestId, ShardId id, int offset, int lengthBytes) implements Opening {}
+    record Get(long requestId, ShardId id, int offset, int lengthBytes) implements RequestStart {}
 
     /**
  * Starts a get response. Complete blocks follow as {@code lengthBytes} bytes of DATA.
@@ -96,18 +96,18 @@ public sealed interface Frame {
     record GetBegin(long requestId, int lengthBytes, int firstBlock, BlockCrcs crcs)
             implements Frame {}
 
-    record Stat(long requestId, ShardId id) implements Opening {}
+    record Stat(long requestId, ShardId id) implements RequestStart {}
 
     record StatOk(long requestId, ShardStat stat) implements Frame {}
 
-    record Ping(long requestId) implements Opening {}
+    record Ping(long requestId) implements RequestStart {}
 
     record Pong(long requestId) implements Frame {}
 
     /**
  * Deletes a shard. Since version 2.
  */
-    record Delete(long requestId, ShardId id) implements Opening {}
+    record Delete(long requestId, ShardId id) implements RequestStart {}
 
     /**
  * Confirms that the shard is durably deleted or did not exist.
@@ -117,7 +117,7 @@ public sealed interface Frame {
     /**
  * Requests one page of a range of the inventory. Since version 2.
  */
-    record ListShards(long requestId, ShardRange range, int countMax) implements Opening {
+    record ListShards(long requestId, ShardRange range, int countMax) implements RequestStart {
         public ListShards {
             if (countMax < 1 || countMax > ShardLimits.PAGE_SHARDS_MAX) {
                 throw new IllegalArgumentException("invalid page size " + countMax);
@@ -130,12 +130,12 @@ public sealed interface Frame {
     /**
  * Requests verification of a shard on disk. The response is the same as for STAT. Since version 2.
  */
-    record Verify(long requestId, ShardId id) implements Opening {}
+    record Verify(long requestId, ShardId id) implements RequestStart {}
 
     /**
  * Requests the node's health. Since version 2.
  */
-    record Health(long requestId) implements Opening {}
+    record Health(long requestId) implements RequestStart {}
 
     record HealthOk(long requestId, NodeReport health) implements Frame {}
 

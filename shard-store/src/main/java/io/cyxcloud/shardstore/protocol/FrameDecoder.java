@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FrameDecoder extends ByteToMessageDecoder {
     private long dataRequestId;
-    private int dataBytesLeft;
-    private int skipBytesLeft;
+    private int dataBytesRemaining;
+    private int skipBytesRemaining;
     private boolean broken;
 
     @Override
@@ -26,13 +26,13 @@ public final class FrameDecoder extends ByteToMessageDecoder {
     void read(ByteBuf in, List<Object> out) {
         if (broken) {
             in.skipBytes(in.readableBytes());
-        } else if (skipBytesLeft > 0) {
-            int count = Math.min(skipBytesLeft, in.readableBytes());
+        } else if (skipBytesRemaining > 0) {
+            int count = Math.min(skipBytesRemaining, in.readableBytes());
             in.skipBytes(count);
-            skipBytesLeft -= count;
-        } else if (dataBytesLeft > 0) {
-            int count = Math.min(dataBytesLeft, in.readableBytes());
-            dataBytesLeft -= count;
+            skipBytesRemaining -= count;
+        } else if (dataBytesRemaining > 0) {
+            int count = Math.min(dataBytesRemaining, in.readableBytes());
+            dataBytesRemaining -= count;
             out.add(new Frame.Data(dataRequestId, in.readRetainedSlice(count)));
         } else if (in.readableBytes() >= FrameFormat.HEADER_SIZE_BYTES) {
             Frame frame = decodeFrame(in);
@@ -55,16 +55,16 @@ public final class FrameDecoder extends ByteToMessageDecoder {
         }
         FrameType type = FrameType.ofCode(in.getUnsignedByte(start + 4));
         long id = in.getLong(start + 8);
-        String fault = headerFault(type, in.getUnsignedByte(start + 5), length, id);
-        if (fault != null || type == null) {
+        String error = headerError(type, in.getUnsignedByte(start + 5), length, id);
+        if (error != null || type == null) {
             in.skipBytes(FrameFormat.HEADER_SIZE_BYTES);
-            skipBytesLeft = length;
-            return new Frame.Malformed(Math.max(0, id), String.valueOf(fault));
+            skipBytesRemaining = length;
+            return new Frame.Malformed(Math.max(0, id), String.valueOf(error));
         }
         if (type == FrameType.DATA) {
             in.skipBytes(FrameFormat.HEADER_SIZE_BYTES);
             dataRequestId = id;
-            dataBytesLeft = length;
+            dataBytesRemaining = length;
             return null;
         }
         if (in.readableBytes() < FrameFormat.HEADER_SIZE_BYTES + length) {
@@ -79,7 +79,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
         }
     }
 
-    private static @Nullable String headerFault(
+    private static @Nullable String headerError(
             @Nullable FrameType type, int flags, int length, long id) {
         if (type == null) {
             return "unknown frame type";
@@ -90,8 +90,8 @@ public final class FrameDecoder extends ByteToMessageDecoder {
         if (flags != 0) {
             return type + " with unknown flags " + flags;
         }
-        boolean ofConnection = type == FrameType.HELLO || type == FrameType.ERROR;
-        if (id < 0 || (id == 0 && !ofConnection)) {
+        boolean connectionLevel = type == FrameType.HELLO || type == FrameType.ERROR;
+        if (id < 0 || (id == 0 && !connectionLevel)) {
             return type + " with request id " + Long.toUnsignedString(id);
         }
         return null;

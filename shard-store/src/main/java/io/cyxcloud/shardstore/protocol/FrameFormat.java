@@ -127,7 +127,7 @@ final class FrameFormat {
                     out.writeInt(crc);
                 }
             }
-            case Frame.Stat stat -> writeOfShard(out, FrameType.STAT, id, stat.id());
+            case Frame.Stat stat -> writeShardRequest(out, FrameType.STAT, id, stat.id());
             case Frame.StatOk ok -> {
                 writeHeader(out, FrameType.STAT_OK, id, FrameType.STAT_OK.bodyBytesMax);
                 out.writeInt(ok.stat().sizeBytes()).writeBytes(ok.stat().blake3().toBuffer());
@@ -141,7 +141,7 @@ final class FrameFormat {
                 out.writeInt(failed.retryAfterMs()).writeBytes(message);
             }
             case Frame.Cancel _ -> writeHeader(out, FrameType.CANCEL, id, 0);
-            case Frame.Delete delete -> writeOfShard(out, FrameType.DELETE, id, delete.id());
+            case Frame.Delete delete -> writeShardRequest(out, FrameType.DELETE, id, delete.id());
             case Frame.DeleteOk _ -> writeHeader(out, FrameType.DELETE_OK, id, 0);
             case Frame.ListShards list -> {
                 writeHeader(out, FrameType.LIST, id, FrameType.LIST.bodyBytesMax);
@@ -153,7 +153,7 @@ final class FrameFormat {
                 writeHeader(out, FrameType.LIST_PAGE, id, 8 + ENTRY_SIZE_BYTES * count);
                 InventoryFormat.writePage(out, list.page());
             }
-            case Frame.Verify verify -> writeOfShard(out, FrameType.VERIFY, id, verify.id());
+            case Frame.Verify verify -> writeShardRequest(out, FrameType.VERIFY, id, verify.id());
             case Frame.Health _ -> writeHeader(out, FrameType.HEALTH, id, 0);
             case Frame.HealthOk ok -> {
                 byte[] reason = truncated(ok.health().reason());
@@ -260,7 +260,7 @@ final class FrameFormat {
         return new Frame.GetBegin(id, length, firstBlock, new BlockCrcs(crcs));
     }
 
-    private static void writeOfShard(ByteBuf out, FrameType type, long requestId, ShardId shard) {
+    private static void writeShardRequest(ByteBuf out, FrameType type, long requestId, ShardId shard) {
         writeHeader(out, type, requestId, type.bodyBytesMax);
         writeShard(out, shard);
     }
@@ -281,9 +281,9 @@ final class FrameFormat {
         return new ShardId(new ChunkId(new StreamId(stream), chunk), index);
     }
 
-    static int readShardSize(ByteBuf in, String what) {
+    static int readShardSize(ByteBuf in, String field) {
         int size = in.readInt();
-        check(size >= 0 && size <= ShardLimits.SHARD_SIZE_BYTES_MAX, what, size);
+        check(size >= 0 && size <= ShardLimits.SHARD_SIZE_BYTES_MAX, field, size);
         return size;
     }
 
@@ -307,9 +307,9 @@ final class FrameFormat {
         return bytes;
     }
 
-    static void check(boolean holds, String what, int value) {
-        if (!holds) {
-            throw new FieldException(what + " is out of range (" + value + ")");
+    static void check(boolean condition, String field, int value) {
+        if (!condition) {
+            throw new FieldException(field + " is out of range (" + value + ")");
         }
     }
 }

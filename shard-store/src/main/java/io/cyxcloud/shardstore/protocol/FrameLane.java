@@ -11,18 +11,18 @@ public final class FrameLane {
     /**
  * The QUIC application error code for an aborted stream.
  */
-    private static final int GIVEN_UP = 1;
+    private static final int ABORTED_ERROR_CODE = 1;
 
     private final Channel channel;
     private final DataPump pump;
-    private final boolean ofOneRequest;
+    private final boolean singleRequest;
     private int framesPending;
     private boolean finishing;
     private boolean aborted;
 
-    private FrameLane(Channel channel, boolean ofOneRequest) {
+    private FrameLane(Channel channel, boolean singleRequest) {
         this.channel = channel;
-        this.ofOneRequest = ofOneRequest;
+        this.singleRequest = singleRequest;
         this.pump = new DataPump(channel, this::finishIfDone);
     }
 
@@ -40,15 +40,15 @@ public final class FrameLane {
         return new FrameLane(channel, true);
     }
 
-    public boolean isOfOneRequest() {
-        return ofOneRequest;
+    public boolean isSingleRequest() {
+        return singleRequest;
     }
 
     /**
  * Sends a frame. DATA frames must go through the {@link #pump} instead.
  */
-    public void say(Frame frame) {
-        if (!ofOneRequest) {
+    public void send(Frame frame) {
+        if (!singleRequest) {
             var _ = channel.writeAndFlush(frame, channel.voidPromise());
             return;
         }
@@ -87,13 +87,13 @@ public final class FrameLane {
  * Signals the end of a request. A single-request lane shuts down its output after all pending writes. A TCP lane stays open.
  */
     public void finish() {
-        finishing = ofOneRequest;
+        finishing = singleRequest;
         finishIfDone();
     }
 
     private void finishIfDone() {
         // Wait for pending writes, because QUIC's FIN would overtake writes blocked by flow control.
-        if (finishing && framesPending == 0 && pump.idle()) {
+        if (finishing && framesPending == 0 && pump.isIdle()) {
             finishing = false;
             // Defer this until the current read has finished. The library considers a stream complete once its bytes are acknowledged and it has read the peer's FIN, and then discards it along with our unsent FIN.
             channel.eventLoop().execute(this::endOutput);
@@ -117,7 +117,7 @@ public final class FrameLane {
         }
         aborted = true;
         if (channel instanceof QuicStreamChannel stream) {
-            var _ = stream.shutdown(GIVEN_UP);
+            var _ = stream.shutdown(ABORTED_ERROR_CODE);
         }
         var _ = channel.close();
     }

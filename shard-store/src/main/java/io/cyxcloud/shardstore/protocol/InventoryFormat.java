@@ -16,16 +16,16 @@ final class InventoryFormat {
     private InventoryFormat() {}
 
     static void writeRange(ByteBuf out, ShardRange range) {
-        writeEnd(out, range.after());
-        writeEnd(out, range.upTo());
+        writeBound(out, range.after());
+        writeBound(out, range.upTo());
     }
 
     static ShardRange readRange(ByteBuf in) {
-        Optional<ShardId> after = readEnd(in);
-        return new ShardRange(after, readEnd(in));
+        Optional<ShardId> after = readBound(in);
+        return new ShardRange(after, readBound(in));
     }
 
-    private static void writeEnd(ByteBuf out, Optional<ShardId> end) {
+    private static void writeBound(ByteBuf out, Optional<ShardId> end) {
         if (end.isPresent()) {
             FrameFormat.writeShard(out, end.get());
         } else {
@@ -33,7 +33,7 @@ final class InventoryFormat {
         }
     }
 
-    private static Optional<ShardId> readEnd(ByteBuf in) {
+    private static Optional<ShardId> readBound(ByteBuf in) {
         int at = in.readerIndex();
         if (in.getLong(at) == -1 && in.getLong(at + 8) == -1 && in.getLong(at + 16) == -1) {
             in.skipBytes(SHARD_SIZE_BYTES);

@@ -16,7 +16,7 @@ public record NodeReport(
         /**
  * Fully operational.
  */
-        SOUND(0),
+        HEALTHY(0),
         /**
  * Operational with a restriction. For example, a full disk serves reads but accepts no shards.
  */
@@ -44,7 +44,7 @@ public record NodeReport(
  */
         static Level ofCode(int code) {
             return switch (code) {
-                case 0 -> SOUND;
+                case 0 -> HEALTHY;
                 case 2 -> FAILED;
                 default -> DEGRADED;
             };

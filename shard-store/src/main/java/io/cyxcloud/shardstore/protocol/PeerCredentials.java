@@ -44,26 +44,26 @@ public final class PeerCredentials {
 
     private final TlsFiles files;
     private final Side side;
-    private final Consumer<PeerRefusal> refusals;
+    private final Consumer<PeerRejection> rejections;
     private volatile Loaded loaded;
     private volatile long checkedNanos = System.nanoTime();
 
-    private PeerCredentials(TlsFiles files, Side side, Consumer<PeerRefusal> refusals)
+    private PeerCredentials(TlsFiles files, Side side, Consumer<PeerRejection> rejections)
             throws IOException {
         this.files = files;
         this.side = side;
-        this.refusals = refusals;
+        this.rejections = rejections;
         this.loaded = load();
     }
 
     /**
  * Loads server credentials.
- * @param refusals receives the reason for each rejected certificate, on any thread
+ * @param rejections receives the reason for each rejected certificate, on any thread
  * @throws IOException if a file is unusable
  */
-    public static PeerCredentials server(TlsFiles files, Consumer<PeerRefusal> refusals)
+    public static PeerCredentials server(TlsFiles files, Consumer<PeerRejection> rejections)
             throws IOException {
-        return new PeerCredentials(files, Side.SERVER, refusals);
+        return new PeerCredentials(files, Side.SERVER, rejections);
     }
 
     /**
@@ -76,7 +76,7 @@ public final class PeerCredentials {
     /**
  * Returns whether the native QUIC library is available.
  */
-    public static boolean speaksQuic() {
+    public static boolean isQuicAvailable() {
         return Quic.isAvailable();
     }
 
@@ -99,7 +99,7 @@ public final class PeerCredentials {
     }
 
     /**
- * Returns a TLS engine for a QUIC connection. Throws IllegalStateException unless {@link #speaksQuic}.
+ * Returns a TLS engine for a QUIC connection. Throws IllegalStateException unless {@link #isQuicAvailable}.
  */
     public QuicSslEngine newQuicEngine(ByteBufAllocator alloc) {
         QuicSslContext quic = current().quic();
@@ -138,7 +138,7 @@ public final class PeerCredentials {
 
     private Loaded load() throws IOException {
         TlsSnapshot snapshot = TlsSnapshot.read(files);
-        PeerTrust trust = PeerTrust.of(snapshot, refusals);
+        PeerTrust trust = PeerTrust.of(snapshot, rejections);
         return switch (side) {
             case SERVER ->
                     new Loaded(
@@ -150,7 +150,7 @@ public final class PeerCredentials {
     }
 
     private static @Nullable QuicSslContext quicServer(TlsSnapshot files, PeerTrust trust) {
-        return speaksQuic()
+        return isQuicAvailable()
                 ? QuicSslContextBuilder.forServer(files.key(), null, files.chain())
                         .trustManager(trust)
                         .clientAuth(ClientAuth.REQUIRE)
@@ -161,7 +161,7 @@ public final class PeerCredentials {
     }
 
     private static @Nullable QuicSslContext quicClient(TlsSnapshot files, PeerTrust trust) {
-        return speaksQuic()
+        return isQuicAvailable()
                 ? QuicSslContextBuilder.forClient()
                         .keyManager(files.key(), null, files.chain())
                         .trustManager(trust)

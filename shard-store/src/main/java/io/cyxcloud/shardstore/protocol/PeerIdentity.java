@@ -50,12 +50,12 @@ public record PeerIdentity(PeerRole role, String name) {
                                     .toList();
             if (uris.size() != 1) {
                 throw new ShardException(
-                        ShardFailure.REFUSED,
+                        ShardFailure.REJECTED,
                         "certificate has " + uris.size() + " cyx:// names, expected one");
             }
             return parse(uris.get(0));
         } catch (CertificateParsingException | IllegalArgumentException e) {
-            throw new ShardException(ShardFailure.REFUSED, "certificate name: " + e, e);
+            throw new ShardException(ShardFailure.REJECTED, "certificate name: " + e, e);
         }
     }
 

@@ -80,9 +80,9 @@ public final class PeerTls {
             if (session.getPeerCertificates()[0] instanceof X509Certificate certificate) {
                 return certificate;
             }
-            throw new ShardException(ShardFailure.REFUSED, "peer certificate is not X.509");
+            throw new ShardException(ShardFailure.REJECTED, "peer certificate is not X.509");
         } catch (SSLPeerUnverifiedException e) {
-            throw new ShardException(ShardFailure.REFUSED, "peer has no certificate", e);
+            throw new ShardException(ShardFailure.REJECTED, "peer has no certificate", e);
         }
     }
 

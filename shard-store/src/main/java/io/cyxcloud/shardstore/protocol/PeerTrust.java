@@ -20,19 +20,19 @@ import javax.net.ssl.X509TrustManager;
 final class PeerTrust extends X509ExtendedTrustManager {
     private final X509TrustManager chains;
     private final TlsSnapshot files;
-    private final Consumer<PeerRefusal> refusals;
+    private final Consumer<PeerRejection> rejections;
 
-    private PeerTrust(X509TrustManager chains, TlsSnapshot files, Consumer<PeerRefusal> refusals) {
+    private PeerTrust(X509TrustManager chains, TlsSnapshot files, Consumer<PeerRejection> rejections) {
         this.chains = chains;
         this.files = files;
-        this.refusals = refusals;
+        this.rejections = rejections;
     }
 
     /**
  * Creates a trust manager for the CA in the snapshot.
- * @param refusals receives the reason for each rejected certificate
+ * @param rejections receives the reason for each rejected certificate
  */
-    static PeerTrust of(TlsSnapshot files, Consumer<PeerRefusal> refusals) throws IOException {
+    static PeerTrust of(TlsSnapshot files, Consumer<PeerRejection> rejections) throws IOException {
         try {
             KeyStore store = KeyStore.getInstance("PKCS12");
             store.load(null, null);
@@ -41,7 +41,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
             factory.init(store);
             for (TrustManager each : factory.getTrustManagers()) {
                 if (each instanceof X509TrustManager chains) {
-                    return new PeerTrust(chains, files, refusals);
+                    return new PeerTrust(chains, files, rejections);
                 }
             }
             throw new IOException("no X.509 trust manager");
@@ -59,14 +59,14 @@ final class PeerTrust extends X509ExtendedTrustManager {
                 chains.checkServerTrusted(chain, type);
             }
             if (files.isRevoked(chain[0])) {
-                throw new PeerRefusal.RevokedException(
+                throw new PeerRejection.RevokedException(
                         "certificate %x of %s is revoked"
                                 .formatted(
                                         chain[0].getSerialNumber(),
                                         chain[0].getSubjectX500Principal()));
             }
         } catch (CertificateException e) {
-            refusals.accept(PeerRefusal.of(e));
+            rejections.accept(PeerRejection.of(e));
             throw e;
         }
     }

@@ -30,7 +30,7 @@ public final class QuicSetup {
     /**
  * Number of maximum-size datagrams that one system call can receive.
  */
-    private static final int DATAGRAMS_A_CALL = 16;
+    private static final int DATAGRAMS_PER_READ = 16;
 
     private static final int SOCKET_BUFFER_BYTES = 4 * 1024 * 1024;
 
@@ -47,14 +47,14 @@ public final class QuicSetup {
  * Configures a UDP socket. The kernel may grant smaller buffers than requested.
  */
     @SuppressWarnings("deprecation") // Netty has no other way to size a datagram socket's reads
-    public static void socket(Bootstrap socket, NetThreads threads) {
+    public static void configureSocket(Bootstrap socket, NetThreads threads) {
         AbstractBootstrap<?, ?> options = socket.channel(threads.datagramChannelType());
         options.option(ChannelOption.SO_RCVBUF, SOCKET_BUFFER_BYTES)
                 .option(ChannelOption.SO_SNDBUF, SOCKET_BUFFER_BYTES)
                 .option(
                         ChannelOption.RCVBUF_ALLOCATOR,
                         new FixedRecvByteBufAllocator(
-                                DATAGRAMS_A_CALL * DatagramSizes.LOOPBACK_BYTES));
+                                DATAGRAMS_PER_READ * DatagramSizes.LOOPBACK_BYTES));
         if (Epoll.isAvailable()) {
             options.option(
                     EpollChannelOption.MAX_DATAGRAM_PAYLOAD_SIZE, DatagramSizes.LOOPBACK_BYTES);
@@ -64,7 +64,7 @@ public final class QuicSetup {
     /**
  * Configures flow control windows, datagram sizes and acknowledgement delay.
  */
-    public static void transport(QuicCodecBuilder<?> codec, int datagramBytes) {
+    public static void configureTransport(QuicCodecBuilder<?> codec, int datagramBytes) {
         codec.initialMaxData(CONNECTION_WINDOW_BYTES)
                 .initialMaxStreamDataBidirectionalLocal(STREAM_WINDOW_BYTES)
                 .initialMaxStreamDataBidirectionalRemote(STREAM_WINDOW_BYTES)
@@ -77,7 +77,7 @@ public final class QuicSetup {
     /**
  * Returns an allocator that batches as many datagrams of this size as one system call can send.
  */
-    public static SegmentedDatagramPacketAllocator segments(int datagramBytes) {
+    public static SegmentedDatagramPacketAllocator segmentAllocator(int datagramBytes) {
         return Epoll.isAvailable()
                 ? EpollQuicUtils.newSegmentedAllocator(DatagramSizes.segments(datagramBytes))
                 : SegmentedDatagramPacketAllocator.NONE;
@@ -86,13 +86,13 @@ public final class QuicSetup {
     /**
  * Adapts segmentation after the handshake if the peer's datagram size is smaller.
  */
-    public static void segmentsFor(QuicChannel quic, int datagramBytes) {
+    public static void adjustSegmentsToPeer(QuicChannel quic, int datagramBytes) {
         QuicTransportParameters peer = quic.peerTransportParameters();
         if (peer != null && peer.maxUdpPayloadSize() < datagramBytes) {
             quic.config()
                     .setOption(
                             QuicChannelOption.SEGMENTED_DATAGRAM_PACKET_ALLOCATOR,
-                            segments((int) peer.maxUdpPayloadSize()));
+                            segmentAllocator((int) peer.maxUdpPayloadSize()));
         }
     }
 

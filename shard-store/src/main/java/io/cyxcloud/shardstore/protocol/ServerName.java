@@ -13,23 +13,23 @@ public final class ServerName {
  */
     public static final String RELAY = "relay.cyxcloud.internal";
 
-    private static final String OF_NODES = ".node.cyxcloud.internal";
+    private static final String NODE_SUFFIX = ".node.cyxcloud.internal";
 
     private ServerName() {}
 
     public static String of(NodeId node) {
-        return node.value() + OF_NODES;
+        return node.value() + NODE_SUFFIX;
     }
 
     /**
  * Returns the node that a name addresses, if any.
  */
     public static Optional<NodeId> node(@Nullable String name) {
-        if (name == null || !name.endsWith(OF_NODES)) {
+        if (name == null || !name.endsWith(NODE_SUFFIX)) {
             return Optional.empty();
         }
         try {
-            return Optional.of(new NodeId(name.substring(0, name.length() - OF_NODES.length())));
+            return Optional.of(new NodeId(name.substring(0, name.length() - NODE_SUFFIX.length())));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }

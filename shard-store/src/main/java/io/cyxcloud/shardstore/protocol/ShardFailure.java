@@ -33,7 +33,7 @@ public enum ShardFailure {
     /**
  * The request is not permitted or is invalid, such as a range outside the shard.
  */
-    REFUSED(8);
+    REJECTED(8);
 
     private final int code;
 
@@ -59,7 +59,7 @@ public enum ShardFailure {
             case 4 -> DISK_FULL;
             case 5 -> UNAVAILABLE;
             case 6 -> TIMEOUT;
-            case 8 -> REFUSED;
+            case 8 -> REJECTED;
             default -> PROTOCOL;
         };
     }

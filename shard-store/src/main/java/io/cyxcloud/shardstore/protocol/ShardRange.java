@@ -64,7 +64,7 @@ public record ShardRange(Optional<ShardId> after, Optional<ShardId> upTo) {
     /**
  * Returns the remainder of this range after the given shard.
  */
-    public ShardRange behind(ShardId last) {
+    public ShardRange resumeAfter(ShardId last) {
         return new ShardRange(Optional.of(last), upTo);
     }
 

@@ -92,7 +92,7 @@ public final class ShardSlice {
     /**
  * Returns the requested range and transfers the slice's reference to the caller. If the blocks do not cover the range, releases them and throws {@link ShardException} (PROTOCOL).
  */
-    public ByteBuf cut(int offset, int lengthBytes) {
+    public ByteBuf extractRange(int offset, int lengthBytes) {
         long start = offset - (long) firstBlock * ShardLimits.BLOCK_SIZE_BYTES;
         if (start < 0 || lengthBytes < 0 || start + lengthBytes > blocks.readableBytes()) {
             // An empty range past the last block boundary needs no block.

@@ -28,7 +28,7 @@ public final class Relay implements AutoCloseable {
 
     private final NodeEndpoint bind;
     private final NetThreads threads;
-    private final RelayScope scope;
+    private final RelayContext scope;
     private final ChannelGroup connections =
             new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
 
@@ -49,11 +49,11 @@ public final class Relay implements AutoCloseable {
         this.threads = threads;
         RelayCounters counters = new RelayCounters();
         this.scope =
-                new RelayScope(
+                new RelayContext(
                         limits,
                         PeerCredentials.server(tls, _ -> {}),
-                        new Newcomers(limits, counters),
-                        new Switchboard(limits, counters),
+                        new PendingHandshakes(limits, counters),
+                        new RelayRegistry(limits, counters),
                         counters);
     }
 
@@ -74,8 +74,8 @@ public final class Relay implements AutoCloseable {
                                     @Override
                                     protected void initChannel(Channel channel) {
                                         connections.add(channel);
-                                        scope.newcomers().add(channel);
-                                        channel.pipeline().addLast(new Arrival(scope));
+                                        scope.pendingHandshakes().add(channel);
+                                        channel.pipeline().addLast(new RelayConnectionRouter(scope));
                                     }
                                 })
                         .bind(bind.host(), bind.port())
@@ -89,11 +89,11 @@ public final class Relay implements AutoCloseable {
     public RelayStats stats() {
         RelayCounters counters = scope.counters();
         return new RelayStats(
-                scope.switchboard().nodeCount(),
-                scope.switchboard().connectionCount(),
+                scope.registry().nodeCount(),
+                scope.registry().connectionCount(),
                 counters.bytesToNodes.sum(),
                 counters.bytesFromNodes.sum(),
-                counters.refused());
+                counters.rejected());
     }
 
     /** Closes every connection. */

@@ -10,24 +10,24 @@ import java.util.concurrent.atomic.LongAdder;
 final class RelayCounters {
     final LongAdder bytesToNodes = new LongAdder();
     final LongAdder bytesFromNodes = new LongAdder();
-    private final Map<RelayRefusal, LongAdder> refusals = new EnumMap<>(RelayRefusal.class);
+    private final Map<RelayRejection, LongAdder> rejections = new EnumMap<>(RelayRejection.class);
 
     RelayCounters() {
-        for (RelayRefusal each : RelayRefusal.values()) {
-            refusals.put(each, new LongAdder());
+        for (RelayRejection each : RelayRejection.values()) {
+            rejections.put(each, new LongAdder());
         }
     }
 
-    void refused(RelayRefusal reason) {
-        LongAdder counter = refusals.get(reason);
+    void rejected(RelayRejection reason) {
+        LongAdder counter = rejections.get(reason);
         if (counter != null) {
             counter.increment();
         }
     }
 
-    Map<RelayRefusal, Long> refused() {
-        Map<RelayRefusal, Long> sums = new EnumMap<>(RelayRefusal.class);
-        refusals.forEach((reason, counter) -> sums.put(reason, counter.sum()));
+    Map<RelayRejection, Long> rejected() {
+        Map<RelayRejection, Long> sums = new EnumMap<>(RelayRejection.class);
+        rejections.forEach((reason, counter) -> sums.put(reason, counter.sum()));
         return sums;
     }
 }

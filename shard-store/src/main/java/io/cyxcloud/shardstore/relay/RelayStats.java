@@ -8,22 +8,22 @@ import java.util.Map;
  * @param connectionCount client connections that are joined to a node or waiting for one
  * @param bytesToNodes bytes forwarded to nodes
  * @param bytesFromNodes bytes forwarded to clients
- * @param refused rejected connections by reason
+ * @param rejected rejected connections by reason
  */
 public record RelayStats(
         int nodeCount,
         int connectionCount,
         long bytesToNodes,
         long bytesFromNodes,
-        Map<RelayRefusal, Long> refused) {
+        Map<RelayRejection, Long> rejected) {
     public RelayStats {
-        refused = Map.copyOf(refused);
+        rejected = Map.copyOf(rejected);
     }
 
     /**
  * Returns the number of connections rejected for the given reason.
  */
-    public long refused(RelayRefusal reason) {
-        return refused.getOrDefault(reason, 0L);
+    public long rejected(RelayRejection reason) {
+        return rejected.getOrDefault(reason, 0L);
     }
 }

@@ -28,32 +28,32 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a node that cannot accept connections registered with the first relay that accepts it.
  * 
- * <p>One thread maintains the control connection. After a disconnect it starts again with the first relay, so the list order is the operator's preference. If no relay keeps the node for long, it retries with exponential backoff up to {@value #WAIT_MS_MAX} ms.
+ * <p>One thread maintains the control connection. After a disconnect it starts again with the first relay, so the list order is the operator's preference. If no relay keeps the node for long, it retries with exponential backoff up to {@value #BACKOFF_MS_MAX} ms.
  */
 public final class RelayedEndpoint implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RelayedEndpoint.class);
     private static final int CONNECT_MS_MAX = 5_000;
-    private static final int WAIT_MS_MIN = 250;
-    private static final int WAIT_MS_MAX = 30_000;
+    private static final int BACKOFF_MS_MIN = 250;
+    private static final int BACKOFF_MS_MAX = 30_000;
 
     /**
  * A session that lasts this long resets the backoff, regardless of why it ended.
  */
-    private static final long STEADY_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long STABLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
  * A relay that is silent for this long is considered down. NAT mappings do not expire sooner.
  */
-    private static final int SILENCE_MS = 15_000;
+    private static final int KEEPALIVE_TIMEOUT_MS = 15_000;
 
-    private static final int ALIVE_PER_SILENCE = 3;
+    private static final int KEEPALIVES_PER_TIMEOUT = 3;
 
     private final List<NodeEndpoint> relays;
     private final ShardServer server;
     private final NetThreads threads;
     private final PeerCredentials credentials;
-    private final int silenceMs;
-    private final Thread keeper;
+    private final int keepaliveTimeoutMs;
+    private final Thread thread;
     private volatile @Nullable NodeEndpoint current;
     private volatile boolean closed;
 
@@ -71,7 +71,7 @@ public final class RelayedEndpoint implements AutoCloseable {
             TlsFiles tls,
             NetThreads threads)
             throws IOException {
-        this(self, relays, server, tls, threads, SILENCE_MS);
+        this(self, relays, server, tls, threads, KEEPALIVE_TIMEOUT_MS);
     }
 
     RelayedEndpoint(
@@ -80,21 +80,21 @@ public final class RelayedEndpoint implements AutoCloseable {
             ShardServer server,
             TlsFiles tls,
             NetThreads threads,
-            int silenceMs)
+            int keepaliveTimeoutMs)
             throws IOException {
-        this.silenceMs = silenceMs;
+        this.keepaliveTimeoutMs = keepaliveTimeoutMs;
         this.relays = List.copyOf(relays);
         this.server = server;
         this.threads = threads;
         this.credentials = PeerCredentials.client(tls);
-        this.keeper = Thread.ofPlatform().daemon().name("relay-" + self).unstarted(this::keep);
+        this.thread = Thread.ofPlatform().daemon().name("relay-" + self).unstarted(this::reconnectLoop);
     }
 
     /**
  * Starts connecting to the relays.
  */
     public void start() {
-        keeper.start();
+        thread.start();
     }
 
     /**
@@ -104,13 +104,13 @@ public final class RelayedEndpoint implements AutoCloseable {
         return Optional.ofNullable(current);
     }
 
-    private void keep() {
-        int waitMs = WAIT_MS_MIN;
+    private void reconnectLoop() {
+        int backoffMs = BACKOFF_MS_MIN;
         try {
             while (!closed) {
-                waitMs = isTakenForLong() ? WAIT_MS_MIN : Math.min(2 * waitMs, WAIT_MS_MAX);
+                backoffMs = tryRelays() ? BACKOFF_MS_MIN : Math.min(2 * backoffMs, BACKOFF_MS_MAX);
                 // Jitter keeps nodes that lost the same relay from reconnecting at once.
-                Thread.sleep(ThreadLocalRandom.current().nextInt(waitMs / 2, waitMs));
+                Thread.sleep(ThreadLocalRandom.current().nextInt(backoffMs / 2, backoffMs));
             }
         } catch (InterruptedException e) {
             // The endpoint was closed.
@@ -120,10 +120,10 @@ public final class RelayedEndpoint implements AutoCloseable {
     /**
  * Tries each relay in order. Returns true after a stable session has ended, or false if there was none.
  */
-    private boolean isTakenForLong() throws InterruptedException {
+    private boolean tryRelays() throws InterruptedException {
         for (NodeEndpoint relay : relays) {
-            long begunNanos = System.nanoTime();
-            if (stay(relay) && System.nanoTime() - begunNanos >= STEADY_NANOS) {
+            long startNanos = System.nanoTime();
+            if (runSession(relay) && System.nanoTime() - startNanos >= STABLE_NANOS) {
                 return true;
             }
         }
@@ -133,14 +133,14 @@ public final class RelayedEndpoint implements AutoCloseable {
     /**
  * Connects to a relay and blocks until the connection ends. Returns whether the node was registered.
  */
-    private boolean stay(NodeEndpoint relay) throws InterruptedException {
+    private boolean runSession(NodeEndpoint relay) throws InterruptedException {
         // Resolve the name here, because DNS lookups must not block event loops.
         InetSocketAddress address = new InetSocketAddress(relay.host(), relay.port());
         if (address.isUnresolved()) {
             LOG.warn("relay {}: cannot resolve the host name", relay);
             return false;
         }
-        Stay stay = new Stay(relay, address);
+        RelaySession session = new RelaySession(relay, address);
         ChannelFuture connected =
                 new Bootstrap()
                         .group(threads.group())
@@ -151,7 +151,7 @@ public final class RelayedEndpoint implements AutoCloseable {
                                 new ChannelInitializer<Channel>() {
                                     @Override
                                     protected void initChannel(Channel channel) {
-                                        open(channel, stay);
+                                        open(channel, session);
                                     }
                                 })
                         .connect(address);
@@ -161,40 +161,40 @@ public final class RelayedEndpoint implements AutoCloseable {
                 return false;
             }
             var _ = connected.channel().closeFuture().await();
-            LOG.warn("relay {} {}", relay, stay.welcome ? "disconnected" : "did not accept this node");
+            LOG.warn("relay {} {}", relay, session.registered ? "disconnected" : "did not accept this node");
         } finally {
             current = null;
             var _ = connected.channel().close();
         }
-        return stay.welcome;
+        return session.registered;
     }
 
-    private void open(Channel channel, Stay stay) {
-        SslHandler secure = credentials.newHandler(channel.alloc(), ServerName.RELAY);
-        secure.setHandshakeTimeoutMillis(CONNECT_MS_MAX);
+    private void open(Channel channel, RelaySession session) {
+        SslHandler ssl = credentials.newHandler(channel.alloc(), ServerName.RELAY);
+        ssl.setHandshakeTimeoutMillis(CONNECT_MS_MAX);
         channel.pipeline()
-                .addLast(new ReadTimeoutHandler(silenceMs, TimeUnit.MILLISECONDS))
-                .addLast(secure)
-                .addLast(new FixedLengthFrameDecoder(Signal.SIZE_BYTES))
-                .addLast(new RelayLine(secure, silenceMs / ALIVE_PER_SILENCE, stay));
+                .addLast(new ReadTimeoutHandler(keepaliveTimeoutMs, TimeUnit.MILLISECONDS))
+                .addLast(ssl)
+                .addLast(new FixedLengthFrameDecoder(RelaySignal.SIZE_BYTES))
+                .addLast(new RelayControlHandler(ssl, keepaliveTimeoutMs / KEEPALIVES_PER_TIMEOUT, session));
     }
 
     /**
  * The state of one control connection to a relay.
  */
-    private final class Stay implements RelayLine.Listener {
+    private final class RelaySession implements RelayControlHandler.Listener {
         private final NodeEndpoint relay;
         private final InetSocketAddress address;
-        private volatile boolean welcome;
+        private volatile boolean registered;
 
-        private Stay(NodeEndpoint relay, InetSocketAddress address) {
+        private RelaySession(NodeEndpoint relay, InetSocketAddress address) {
             this.relay = relay;
             this.address = address;
         }
 
         @Override
-        public void welcomed() {
-            welcome = true;
+        public void onRegistered() {
+            registered = true;
             current = relay;
             LOG.info("registered with relay {}", relay);
         }
@@ -203,8 +203,8 @@ public final class RelayedEndpoint implements AutoCloseable {
  * Connects to the same resolved address, because one name may resolve to several relays.
  */
         @Override
-        public void called(Ticket ticket) {
-            server.connect(address, ticket.opening());
+        public void onCallback(RelayTicket ticket) {
+            server.connect(address, ticket.preamble());
         }
     }
 
@@ -214,9 +214,9 @@ public final class RelayedEndpoint implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        keeper.interrupt();
+        thread.interrupt();
         try {
-            keeper.join();
+            thread.join();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

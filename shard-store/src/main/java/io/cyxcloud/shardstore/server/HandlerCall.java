@@ -18,13 +18,13 @@ final class HandlerCall {
  * @param outcome called on the loop with the value or the failure
  * @param loopEnded called on another thread if the loop no longer accepts tasks
  */
-    static <T> void make(
+    static <T> void invoke(
             Supplier<CompletableFuture<T>> operation,
             EventExecutor loop,
             BiConsumer<T, Throwable> outcome,
             BiConsumer<T, Throwable> loopEnded) {
         var _ =
-                begun(operation)
+                start(operation)
                         .whenComplete((value, failure) -> {
                             if (loop.inEventLoop()) {
                                 outcome.accept(value, failure);
@@ -38,7 +38,7 @@ final class HandlerCall {
                         });
     }
 
-    private static <T> CompletableFuture<T> begun(Supplier<CompletableFuture<T>> operation) {
+    private static <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> operation) {
         try {
             return operation.get();
         } catch (RuntimeException e) {

@@ -26,12 +26,12 @@ final class QuicHandshake extends ChannelInboundHandlerAdapter {
     private static final AttributeKey<ServerConnection> CONNECTION =
             AttributeKey.valueOf(QuicHandshake.class, "connection");
 
-    private final ServerScope scope;
+    private final ShardServerContext scope;
     private @Nullable ServerConnection connection;
     private @Nullable ScheduledFuture<?> timeout;
     private boolean counted;
 
-    QuicHandshake(ServerScope scope) {
+    QuicHandshake(ShardServerContext scope) {
         this.scope = scope;
     }
 
@@ -62,7 +62,7 @@ final class QuicHandshake extends ChannelInboundHandlerAdapter {
             if (handshake.isSuccess()) {
                 accept(context);
             } else {
-                refused(context, handshake.cause());
+                onHandshakeFailed(context, handshake.cause());
             }
         }
         context.fireUserEventTriggered(event);
@@ -77,7 +77,7 @@ final class QuicHandshake extends ChannelInboundHandlerAdapter {
         try {
             X509Certificate certificate = PeerTls.certificate(engine.getSession());
             PeerIdentity peer = PeerIdentity.of(certificate);
-            QuicSetup.segmentsFor(quic, scope.transports().datagramBytesMax());
+            QuicSetup.adjustSegmentsToPeer(quic, scope.transports().datagramBytesMax());
             scope.counters().connectionsOverQuic.increment();
             connection =
                     new ServerConnection(
@@ -88,12 +88,12 @@ final class QuicHandshake extends ChannelInboundHandlerAdapter {
                             (failure, message) -> QuicSetup.close(quic, failure, message));
             quic.attr(CONNECTION).set(connection);
         } catch (ShardException e) {
-            refused(context, e);
-            QuicSetup.close(quic, ShardFailure.REFUSED, e.reason());
+            onHandshakeFailed(context, e);
+            QuicSetup.close(quic, ShardFailure.REJECTED, e.reason());
         }
     }
 
-    private void refused(ChannelHandlerContext context, Throwable cause) {
+    private void onHandshakeFailed(ChannelHandlerContext context, Throwable cause) {
         if (!counted) {
             counted = true;
             scope.counters().handshakeFailed(cause);
@@ -107,7 +107,7 @@ final class QuicHandshake extends ChannelInboundHandlerAdapter {
             timeout.cancel(false);
         }
         if (connection != null) {
-            connection.closed();
+            connection.onClosed();
         }
         context.fireChannelInactive();
     }
@@ -115,7 +115,7 @@ final class QuicHandshake extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (connection == null) {
-            refused(context, cause);
+            onHandshakeFailed(context, cause);
         } else {
             log.info("{}: connection to {} failed: {}", scope.self(), connection.peer, cause.toString());
         }

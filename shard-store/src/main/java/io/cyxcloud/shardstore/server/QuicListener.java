@@ -30,16 +30,16 @@ final class QuicListener {
  * Binds the socket. Accepted connections are added to {@code connections}.
  */
     static ChannelFuture bind(
-            ServerScope scope,
+            ShardServerContext scope,
             NetThreads threads,
             InetSocketAddress address,
             ChannelGroup connections) {
         Bootstrap socket = new Bootstrap().group(threads.group());
-        QuicSetup.socket(socket, threads);
+        QuicSetup.configureSocket(socket, threads);
         return socket.handler(codec(scope, connections)).bind(address);
     }
 
-    private static ChannelHandler codec(ServerScope scope, ChannelGroup connections) {
+    private static ChannelHandler codec(ShardServerContext scope, ChannelGroup connections) {
         ServerLimits limits = scope.limits();
         int datagramBytes = scope.transports().datagramBytesMax();
         QuicServerCodecBuilder codec =
@@ -49,7 +49,7 @@ final class QuicListener {
                         .initialMaxStreamsBidirectional(ServerConnection.lanesMax(limits))
                         .option(
                                 QuicChannelOption.SEGMENTED_DATAGRAM_PACKET_ALLOCATOR,
-                                QuicSetup.segments(datagramBytes))
+                                QuicSetup.segmentAllocator(datagramBytes))
                         .handler(
                                 new ChannelInitializer<QuicChannel>() {
                                     @Override
@@ -64,11 +64,11 @@ final class QuicListener {
                                         open(stream);
                                     }
                                 });
-        QuicSetup.transport(codec, datagramBytes);
+        QuicSetup.configureTransport(codec, datagramBytes);
         return codec.build();
     }
 
-    private static void accept(ServerScope scope, ChannelGroup connections, QuicChannel quic) {
+    private static void accept(ShardServerContext scope, ChannelGroup connections, QuicChannel quic) {
         if (connections.size() >= scope.limits().connectionsMax()) {
             var _ = quic.close();
             return;
@@ -79,7 +79,7 @@ final class QuicListener {
 
     private static void open(QuicStreamChannel stream) {
         ServerConnection connection = QuicHandshake.connectionOf(stream.parent());
-        if (connection == null || !connection.hasRoom()) {
+        if (connection == null || !connection.canOpenLane()) {
             FrameLane.ofRequest(stream).abort();
             return;
         }

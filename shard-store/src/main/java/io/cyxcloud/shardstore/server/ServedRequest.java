@@ -16,14 +16,14 @@ final class ServedRequest {
     /**
  * Describes the request in log messages.
  */
-    final Object what;
+    final Object description;
 
     final int costBytes;
 
     /**
  * Set while a put is being received.
  */
-    @Nullable Assembly assembly;
+    @Nullable PutBuffer putBuffer;
 
     /**
  * Set while a get response is being sent.
@@ -40,22 +40,22 @@ final class ServedRequest {
  */
     boolean cancelled;
 
-    ServedRequest(long id, Object what, int costBytes) {
+    ServedRequest(long id, Object description, int costBytes) {
         this.id = id;
-        this.what = what;
+        this.description = description;
         this.costBytes = costBytes;
     }
 
     /**
  * Accumulates an incoming put in a buffer of the shard's size.
  */
-    static final class Assembly {
+    static final class PutBuffer {
         final ShardId shard;
         final ByteBuf payload;
         final Bytes blake3;
         long progressNanos = System.nanoTime();
 
-        Assembly(ShardId shard, ByteBuf payload, Bytes blake3) {
+        PutBuffer(ShardId shard, ByteBuf payload, Bytes blake3) {
             this.shard = shard;
             this.payload = payload;
             this.blake3 = blake3;

@@ -25,15 +25,15 @@ final class ServerConnection {
  * Sends the reason to the peer and closes the transport.
  */
     @FunctionalInterface
-    interface Ending {
-        void end(ShardFailure failure, String message);
+    interface Closer {
+        void close(ShardFailure failure, String message);
     }
 
-    final ServerScope scope;
+    final ShardServerContext scope;
     final PeerIdentity peer;
-    final Budget budget;
+    final InFlightBudget budget;
     private final @Nullable X509Certificate certificate;
-    private final Ending ending;
+    private final Closer closer;
     private final List<ServerLane> lanes = new ArrayList<>();
     private final ScheduledFuture<?> checks;
     private boolean closing;
@@ -46,24 +46,24 @@ final class ServerConnection {
  * @param certificate the peer's certificate, or null to skip revocation checks
  */
     ServerConnection(
-            ServerScope scope,
+            ShardServerContext scope,
             PeerIdentity peer,
             @Nullable X509Certificate certificate,
             EventExecutor loop,
-            Ending ending) {
+            Closer closer) {
         this.scope = scope;
         this.peer = peer;
         this.certificate = certificate;
-        this.ending = ending;
+        this.closer = closer;
         ServerLimits limits = scope.limits();
-        budget = new Budget(limits.requestsPerConnectionMax(), limits.bytesPerConnectionMax());
+        budget = new InFlightBudget(limits.requestsPerConnectionMax(), limits.bytesPerConnectionMax());
         int shortestMs =
                 Math.min(
                         limits.stallTimeoutMs(),
                         Math.min(limits.idleTimeoutMs(), limits.handshakeTimeoutMs()));
         long periodMs = Math.max(1, shortestMs / CHECKS_PER_TIMEOUT);
         checks =
-                loop.scheduleWithFixedDelay(this::check, periodMs, periodMs, TimeUnit.MILLISECONDS);
+                loop.scheduleWithFixedDelay(this::checkTimeouts, periodMs, periodMs, TimeUnit.MILLISECONDS);
     }
 
     Frame.Hello hello() {
@@ -81,33 +81,33 @@ final class ServerConnection {
         return 1 + 2L * limits.requestsPerConnectionMax();
     }
 
-    boolean hasRoom() {
+    boolean canOpenLane() {
         return lanes.size() < lanesMax(scope.limits());
     }
 
-    void opened(ServerLane lane) {
+    void onLaneOpened(ServerLane lane) {
         lanes.add(lane);
-        if (isGreeted()) {
+        if (isNegotiated()) {
             lane.limitFrames(bodyBytesMax);
         }
     }
 
-    void closed(ServerLane lane) {
+    void onClosed(ServerLane lane) {
         lanes.remove(lane);
     }
 
     /**
  * Negotiates the protocol version. Returns false if that fails and the connection is closed.
  */
-    boolean greet(Frame.Hello hello) {
-        if (isGreeted()) {
-            end(ShardFailure.PROTOCOL, "second HELLO");
+    boolean onHello(Frame.Hello hello) {
+        if (isNegotiated()) {
+            close(ShardFailure.PROTOCOL, "second HELLO");
             return false;
         }
         try {
-            version = hello().agree(hello);
+            version = hello().negotiate(hello);
         } catch (ShardException e) {
-            end(e.failure(), e.reason());
+            close(e.failure(), e.reason());
             return false;
         }
         bodyBytesMax = hello.bodyBytesMax();
@@ -115,7 +115,7 @@ final class ServerConnection {
         return true;
     }
 
-    boolean isGreeted() {
+    boolean isNegotiated() {
         return version > 0;
     }
 
@@ -134,34 +134,34 @@ final class ServerConnection {
         activeNanos = System.nanoTime();
     }
 
-    void end(ShardFailure failure, String message) {
+    void close(ShardFailure failure, String message) {
         if (!closing) {
             log.info("{}: closing the connection of {}: {}", scope.self(), peer, message);
             closing = true;
-            ending.end(failure, message);
+            closer.close(failure, message);
         }
     }
 
-    private void check() {
+    private void checkTimeouts() {
         long now = System.nanoTime();
         boolean idle = true;
         for (ServerLane lane : List.copyOf(lanes)) {
-            lane.check(now);
-            idle &= lane.idle();
+            lane.checkTimeouts(now);
+            idle &= lane.isIdle();
         }
         ServerLimits limits = scope.limits();
-        long quietMs = isGreeted() ? limits.idleTimeoutMs() : limits.handshakeTimeoutMs();
+        long quietMs = isNegotiated() ? limits.idleTimeoutMs() : limits.handshakeTimeoutMs();
         if (idle && now - activeNanos > TimeUnit.MILLISECONDS.toNanos(quietMs)) {
-            end(ShardFailure.UNAVAILABLE, "idle");
+            close(ShardFailure.UNAVAILABLE, "idle");
         } else if (certificate != null && scope.credentials().isRevoked(certificate)) {
-            end(ShardFailure.REFUSED, "the certificate of " + peer + " is revoked");
+            close(ShardFailure.REJECTED, "the certificate of " + peer + " is revoked");
         }
     }
 
     /**
  * Cancels all requests after the underlying channel has closed.
  */
-    void closed() {
+    void onClosed() {
         closing = true;
         checks.cancel(false);
         for (ServerLane lane : List.copyOf(lanes)) {

@@ -1,6 +1,6 @@
 package io.cyxcloud.shardstore.server;
 
-import io.cyxcloud.shardstore.protocol.PeerRefusal;
+import io.cyxcloud.shardstore.protocol.PeerRejection;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
@@ -11,22 +11,22 @@ import java.util.concurrent.atomic.LongAdder;
 final class ServerCounters {
     final LongAdder connectionsOverTcp = new LongAdder();
     final LongAdder connectionsOverQuic = new LongAdder();
-    final LongAdder requestsRefused = new LongAdder();
+    final LongAdder requestsRejected = new LongAdder();
     final LongAdder requestsBusy = new LongAdder();
     final LongAdder requestsStalled = new LongAdder();
     final LongAdder framesMalformed = new LongAdder();
     final LongAdder payloadBytesIn = new LongAdder();
     final LongAdder payloadBytesOut = new LongAdder();
-    private final Map<PeerRefusal, LongAdder> refusals = new EnumMap<>(PeerRefusal.class);
+    private final Map<PeerRejection, LongAdder> rejections = new EnumMap<>(PeerRejection.class);
 
     ServerCounters() {
-        for (PeerRefusal each : PeerRefusal.values()) {
-            refusals.put(each, new LongAdder());
+        for (PeerRejection each : PeerRejection.values()) {
+            rejections.put(each, new LongAdder());
         }
     }
 
-    void refused(PeerRefusal reason) {
-        LongAdder counter = refusals.get(reason);
+    void rejected(PeerRejection reason) {
+        LongAdder counter = rejections.get(reason);
         if (counter != null) {
             counter.increment();
         }
@@ -36,21 +36,21 @@ final class ServerCounters {
  * Counts a failed handshake. Certificate failures are skipped because the trust manager has already counted them.
  */
     void handshakeFailed(Throwable cause) {
-        PeerRefusal reason = PeerRefusal.of(cause);
+        PeerRejection reason = PeerRejection.of(cause);
         switch (reason) {
             case EXPIRED, REVOKED, UNTRUSTED -> {}
-            case NO_CERTIFICATE, NAMELESS, HANDSHAKE -> refused(reason);
+            case NO_CERTIFICATE, NAMELESS, HANDSHAKE -> rejected(reason);
         }
     }
 
     ServerStats snapshot() {
-        Map<PeerRefusal, Long> refused = new EnumMap<>(PeerRefusal.class);
-        refusals.forEach((reason, counter) -> refused.put(reason, counter.sum()));
+        Map<PeerRejection, Long> rejected = new EnumMap<>(PeerRejection.class);
+        rejections.forEach((reason, counter) -> rejected.put(reason, counter.sum()));
         return new ServerStats(
                 connectionsOverTcp.sum(),
                 connectionsOverQuic.sum(),
-                refused,
-                requestsRefused.sum(),
+                rejected,
+                requestsRejected.sum(),
                 requestsBusy.sum(),
                 requestsStalled.sum(),
                 framesMalformed.sum(),

@@ -20,9 +20,9 @@ import org.slf4j.LoggerFactory;
 final class ServerHandshake extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(ServerHandshake.class);
     private final SslHandler tls;
-    private final ServerScope scope;
+    private final ShardServerContext scope;
 
-    ServerHandshake(SslHandler tls, ServerScope scope) {
+    ServerHandshake(SslHandler tls, ShardServerContext scope) {
         this.tls = tls;
         this.scope = scope;
     }

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the frames of one lane and tracks its requests, which {@link RequestDesk} executes. A request ends exactly once, with a response, an ERROR or the closing of its lane, and then releases its budget. DATA for an ended request is dropped, which drains the rest of a rejected put.
+ * Reads the frames of one lane and tracks its requests, which {@link ShardRequestDispatcher} executes. A request ends exactly once, with a response, an ERROR or the closing of its lane, and then releases its budget. DATA for an ended request is dropped, which drains the rest of a rejected put.
  */
 final class ServerLane extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(ServerLane.class);
@@ -26,12 +26,12 @@ final class ServerLane extends ChannelInboundHandlerAdapter {
 
     private final ServerConnection connection;
     private final FrameLane lane;
-    private final RequestDesk desk;
+    private final ShardRequestDispatcher dispatcher;
     private final LongObjectHashMap<ServedRequest> requests = new LongObjectHashMap<>();
     private long lastRequestId;
     private long activeNanos = System.nanoTime();
     private boolean control;
-    private Frame.@Nullable Trace traced;
+    private Frame.@Nullable Trace pendingTrace;
 
     /**
  * Creates the handler. Called on the event loop during channel initialization.
@@ -39,15 +39,15 @@ final class ServerLane extends ChannelInboundHandlerAdapter {
     ServerLane(ServerConnection connection, FrameLane lane) {
         this.connection = connection;
         this.lane = lane;
-        desk = new RequestDesk(connection, this);
+        dispatcher = new ShardRequestDispatcher(connection, this);
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        desk.workOn(context.executor());
-        connection.opened(this);
-        if (!lane.isOfOneRequest()) {
-            say(connection.hello());
+        dispatcher.setEventLoop(context.executor());
+        connection.onLaneOpened(this);
+        if (!lane.isSingleRequest()) {
+            send(connection.hello());
         }
     }
 
@@ -59,8 +59,8 @@ final class ServerLane extends ChannelInboundHandlerAdapter {
         lane.pump().limitFrames(bodyBytesMax);
     }
 
-    void say(Frame frame) {
-        lane.say(frame);
+    void send(Frame frame) {
+        lane.send(frame);
         if (lane.bytesUnread() > UNREAD_BYTES_MAX && lane.isOpen()) {
             connection.scope.counters().requestsStalled.increment();
             log.info("{}: {} is not reading its responses", connection.scope.self(), connection.peer);
@@ -84,23 +84,23 @@ final class ServerLane extends ChannelInboundHandlerAdapter {
 
     private void read(Frame frame) {
         switch (frame) {
-            case Frame.Opening opening -> {
-                if (begins(opening.requestId())) {
-                    desk.begin(opening);
+            case Frame.RequestStart start -> {
+                if (acceptRequestId(start.requestId())) {
+                    dispatcher.begin(start);
                 }
             }
-            case Frame.Trace trace -> traced = trace;
+            case Frame.Trace trace -> pendingTrace = trace;
             case Frame.Data data -> receive(data);
-            case Frame.Hello hello -> greet(hello);
+            case Frame.Hello hello -> onHello(hello);
             case Frame.Cancel cancel -> {
                 ServedRequest request = requests.get(cancel.requestId());
                 if (request != null) {
                     cancel(request);
                 }
             }
-            case Frame.Malformed malformed -> malformed(malformed);
+            case Frame.Malformed malformed -> onMalformed(malformed);
             case Frame.Failed failed ->
-                    connection.end(ShardFailure.UNAVAILABLE, "error from the peer: " + failed.message());
+                    connection.close(ShardFailure.UNAVAILABLE, "error from the peer: " + failed.message());
             case Frame.PutOk _,
                     Frame.GetBegin _,
                     Frame.StatOk _,
@@ -108,31 +108,31 @@ final class ServerLane extends ChannelInboundHandlerAdapter {
                     Frame.DeleteOk _,
                     Frame.ListPage _,
                     Frame.HealthOk _ ->
-                    connection.end(ShardFailure.PROTOCOL, "unexpected response frame from a client");
+                    connection.close(ShardFailure.PROTOCOL, "unexpected response frame from a client");
         }
     }
 
-    private void greet(Frame.Hello hello) {
-        if (connection.greet(hello) && lane.isOfOneRequest()) {
+    private void onHello(Frame.Hello hello) {
+        if (connection.onHello(hello) && lane.isSingleRequest()) {
             control = true; // This stream stays open as the connection's control stream.
-            say(connection.hello());
+            send(connection.hello());
         }
     }
 
     /**
  * Validates a new request id. Closes the connection and returns false if it is invalid.
  */
-    private boolean begins(long requestId) {
-        if (!connection.isGreeted()) {
-            connection.end(ShardFailure.PROTOCOL, "request before HELLO");
+    private boolean acceptRequestId(long requestId) {
+        if (!connection.isNegotiated()) {
+            connection.close(ShardFailure.PROTOCOL, "request before HELLO");
             return false;
         }
         if (requestId <= lastRequestId) {
-            connection.end(ShardFailure.PROTOCOL, "request id " + requestId + " was used before");
+            connection.close(ShardFailure.PROTOCOL, "request id " + requestId + " was used before");
             return false;
         }
-        if (lane.isOfOneRequest() && lastRequestId > 0) {
-            connection.end(ShardFailure.PROTOCOL, "second request on a stream");
+        if (lane.isSingleRequest() && lastRequestId > 0) {
+            connection.close(ShardFailure.PROTOCOL, "second request on a stream");
             return false;
         }
         lastRequestId = requestId;
@@ -144,20 +144,20 @@ final class ServerLane extends ChannelInboundHandlerAdapter {
         ServedRequest request = requests.get(data.requestId());
         if (request != null) {
             connection.scope.counters().payloadBytesIn.add(data.bytes().readableBytes());
-            desk.receive(request, data.bytes());
+            dispatcher.receive(request, data.bytes());
         } else if (data.requestId() > lastRequestId) {
-            connection.end(ShardFailure.PROTOCOL, "DATA for an unknown request");
+            connection.close(ShardFailure.PROTOCOL, "DATA for an unknown request");
         }
     }
 
-    private void malformed(Frame.Malformed malformed) {
+    private void onMalformed(Frame.Malformed malformed) {
         connection.scope.counters().framesMalformed.increment();
-        if (lane.isOfOneRequest() && connection.isGreeted() && !control) {
+        if (lane.isSingleRequest() && connection.isNegotiated() && !control) {
             endStream(malformed);
             return;
         }
-        if (malformed.requestId() == 0 || !connection.isGreeted()) {
-            connection.end(ShardFailure.PROTOCOL, malformed.reason());
+        if (malformed.requestId() == 0 || !connection.isNegotiated()) {
+            connection.close(ShardFailure.PROTOCOL, malformed.reason());
             return;
         }
         lastRequestId = Math.max(lastRequestId, malformed.requestId());
@@ -165,7 +165,7 @@ final class ServerLane extends ChannelInboundHandlerAdapter {
         if (request != null) {
             abort(request, ShardFailure.PROTOCOL, malformed.reason());
         } else {
-            say(
+            send(
                     new Frame.Failed(
                             malformed.requestId(), ShardFailure.PROTOCOL, 0, malformed.reason()));
         }
@@ -177,14 +177,14 @@ final class ServerLane extends ChannelInboundHandlerAdapter {
             lane.abort();
             return;
         }
-        say(new Frame.Failed(lastRequestId, ShardFailure.PROTOCOL, 0, malformed.reason()));
+        send(new Frame.Failed(lastRequestId, ShardFailure.PROTOCOL, 0, malformed.reason()));
         cancelAll();
         lane.finish();
     }
 
     void add(ServedRequest request) {
-        if (traced != null && traced.requestId() == request.id) {
-            request.trace = traced.context();
+        if (pendingTrace != null && pendingTrace.requestId() == request.id) {
+            request.trace = pendingTrace.context();
         }
         requests.put(request.id, request);
     }
@@ -200,42 +200,42 @@ final class ServerLane extends ChannelInboundHandlerAdapter {
         connection.touch();
     }
 
-    boolean idle() {
+    boolean isIdle() {
         return requests.isEmpty();
     }
 
     void abort(ServedRequest request, ShardFailure failure, String message) {
         if (!request.cancelled) {
-            say(new Frame.Failed(request.id, failure, 0, message));
+            send(new Frame.Failed(request.id, failure, 0, message));
             cancel(request);
         }
     }
 
     private void cancel(ServedRequest request) {
         if (!request.cancelled) {
-            desk.cancel(request);
+            dispatcher.cancel(request);
         }
     }
 
-    void check(long now) {
+    void checkTimeouts(long now) {
         if (!lane.isOpen()) {
             return;
         }
         long stallNanos = TimeUnit.MILLISECONDS.toNanos(connection.scope.limits().stallTimeoutMs());
-        if (!lane.pump().idle() && now - lane.pump().progressNanos() > stallNanos) {
+        if (!lane.pump().isIdle() && now - lane.pump().progressNanos() > stallNanos) {
             connection.scope.counters().requestsStalled.increment();
             log.info("{}: {} reads too slowly", connection.scope.self(), connection.peer);
             lane.abort();
             return;
         }
         for (ServedRequest request : List.copyOf(requests.values())) {
-            var assembly = request.assembly;
-            if (assembly != null && now - assembly.progressNanos > stallNanos) {
+            var putBuffer = request.putBuffer;
+            if (putBuffer != null && now - putBuffer.progressNanos > stallNanos) {
                 connection.scope.counters().requestsStalled.increment();
                 abort(request, ShardFailure.TIMEOUT, "timed out waiting for DATA");
             }
         }
-        if (lane.isOfOneRequest() && !control && idle() && now - activeNanos > stallNanos) {
+        if (lane.isSingleRequest() && !control && isIdle() && now - activeNanos > stallNanos) {
             lane.abort(); // The stream has sent no request or was never closed.
         }
     }
@@ -249,10 +249,10 @@ final class ServerLane extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event instanceof ChannelInputShutdownEvent && lane.isOfOneRequest()) {
+        if (event instanceof ChannelInputShutdownEvent && lane.isSingleRequest()) {
             if (control) {
-                connection.end(ShardFailure.UNAVAILABLE, "closed by the peer");
-            } else if (idle()) {
+                connection.close(ShardFailure.UNAVAILABLE, "closed by the peer");
+            } else if (isIdle()) {
                 lane.finish();
             }
         }
@@ -267,9 +267,9 @@ final class ServerLane extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         cancelAll();
-        connection.closed(this);
-        if (!lane.isOfOneRequest()) {
-            connection.closed();
+        connection.onClosed(this);
+        if (!lane.isSingleRequest()) {
+            connection.onClosed();
         }
     }
 

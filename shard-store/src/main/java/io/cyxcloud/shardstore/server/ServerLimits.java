@@ -27,15 +27,15 @@ public record ServerLimits(
     private static final int MEBIBYTE = 1024 * 1024;
 
     public ServerLimits {
-        positive("connectionsMax", connectionsMax);
-        positive("requestsPerConnectionMax", requestsPerConnectionMax);
-        positive("requestsPerNodeMax", requestsPerNodeMax);
-        positive("bytesPerConnectionMax", bytesPerConnectionMax);
-        positive("bytesPerNodeMax", bytesPerNodeMax);
-        positive("handshakeTimeoutMs", handshakeTimeoutMs);
-        positive("stallTimeoutMs", stallTimeoutMs);
-        positive("idleTimeoutMs", idleTimeoutMs);
-        positive("retryAfterMs", retryAfterMs);
+        requirePositive("connectionsMax", connectionsMax);
+        requirePositive("requestsPerConnectionMax", requestsPerConnectionMax);
+        requirePositive("requestsPerNodeMax", requestsPerNodeMax);
+        requirePositive("bytesPerConnectionMax", bytesPerConnectionMax);
+        requirePositive("bytesPerNodeMax", bytesPerNodeMax);
+        requirePositive("handshakeTimeoutMs", handshakeTimeoutMs);
+        requirePositive("stallTimeoutMs", stallTimeoutMs);
+        requirePositive("idleTimeoutMs", idleTimeoutMs);
+        requirePositive("retryAfterMs", retryAfterMs);
     }
 
     /**
@@ -47,7 +47,7 @@ public record ServerLimits(
                 1_024, 256, 1_024, 64 * MEBIBYTE, 256 * MEBIBYTE, 5_000, 10_000, 300_000, 50);
     }
 
-    private static void positive(String name, int value) {
+    private static void requirePositive(String name, int value) {
         if (value < 1) {
             throw new IllegalArgumentException(name + " is " + value + ", expected at least 1");
         }

@@ -12,7 +12,7 @@ import io.cyxcloud.shardstore.protocol.Frame;
 public record ServerTransports(boolean quic, int datagramBytesMax, int versionMax) {
     public ServerTransports {
         DatagramSizes.check(datagramBytesMax);
-        if (versionMax < Frame.Hello.VERSION_FIRST || versionMax > Frame.Hello.VERSION_NOW) {
+        if (versionMax < Frame.Hello.VERSION_FIRST || versionMax > Frame.Hello.VERSION_CURRENT) {
             throw new IllegalArgumentException("unsupported protocol version " + versionMax);
         }
     }
@@ -21,10 +21,10 @@ public record ServerTransports(boolean quic, int datagramBytesMax, int versionMa
  * Enables TCP and QUIC, with the datagram size chosen by the peer.
  */
     public static ServerTransports both() {
-        return new ServerTransports(true, DatagramSizes.LOOPBACK_BYTES, Frame.Hello.VERSION_NOW);
+        return new ServerTransports(true, DatagramSizes.LOOPBACK_BYTES, Frame.Hello.VERSION_CURRENT);
     }
 
     public static ServerTransports tcpOnly() {
-        return new ServerTransports(false, DatagramSizes.LOOPBACK_BYTES, Frame.Hello.VERSION_NOW);
+        return new ServerTransports(false, DatagramSizes.LOOPBACK_BYTES, Frame.Hello.VERSION_CURRENT);
     }
 }

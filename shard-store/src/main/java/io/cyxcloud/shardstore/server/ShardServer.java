@@ -35,7 +35,7 @@ public final class ShardServer implements AutoCloseable {
     private final NodeEndpoint bind;
     private final NetThreads threads;
     private final boolean ownsThreads;
-    private final ServerScope scope;
+    private final ShardServerContext scope;
     private final ChannelGroup connections =
             new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final List<Channel> listeners = new ArrayList<>();
@@ -108,14 +108,14 @@ public final class ShardServer implements AutoCloseable {
         this.ownsThreads = ownsThreads;
         ServerCounters counters = new ServerCounters();
         scope =
-                new ServerScope(
+                new ShardServerContext(
                         self,
                         handler,
                         limits,
                         transports,
-                        PeerCredentials.server(tls, counters::refused),
-                        new Admission(
-                                new Budget(limits.requestsPerNodeMax(), limits.bytesPerNodeMax())),
+                        PeerCredentials.server(tls, counters::rejected),
+                        new AdmissionControl(
+                                new InFlightBudget(limits.requestsPerNodeMax(), limits.bytesPerNodeMax())),
                         counters);
     }
 
@@ -124,29 +124,29 @@ public final class ShardServer implements AutoCloseable {
  */
     public void start() throws IOException {
         InetSocketAddress address = new InetSocketAddress(bind.host(), bind.port());
-        listeners.add(bound("TCP", TcpListener.bind(scope, threads, address, connections)));
-        if (scope.transports().quic() && PeerCredentials.speaksQuic()) {
-            listeners.add(bound("UDP", QuicListener.bind(scope, threads, address, connections)));
+        listeners.add(awaitBind("TCP", TcpListener.bind(scope, threads, address, connections)));
+        if (scope.transports().quic() && PeerCredentials.isQuicAvailable()) {
+            listeners.add(awaitBind("UDP", QuicListener.bind(scope, threads, address, connections)));
         }
     }
 
     /**
  * Opens a callback connection to a relay and serves the client that the relay joins to it. Does not require {@link #start}.
- * @param opening the bytes to send to the relay before TLS starts
+ * @param preamble the bytes to send to the relay before TLS starts
  */
-    public void connect(InetSocketAddress relay, byte[] opening) {
-        TcpListener.connect(scope, threads, relay, connections, opening)
-                .addListener(made -> {
-                    if (!made.isSuccess()) {
+    public void connect(InetSocketAddress relay, byte[] preamble) {
+        TcpListener.connect(scope, threads, relay, connections, preamble)
+                .addListener(connected -> {
+                    if (!connected.isSuccess()) {
                         LOG.info(
                                 "failed to open a callback connection to relay {}: {}",
                                 relay,
-                                made.cause().toString());
+                                connected.cause().toString());
                     }
                 });
     }
 
-    private Channel bound(String protocol, ChannelFuture binding) throws IOException {
+    private Channel awaitBind(String protocol, ChannelFuture binding) throws IOException {
         binding.awaitUninterruptibly();
         if (!binding.isSuccess()) {
             throw new IOException(
@@ -157,14 +157,14 @@ public final class ShardServer implements AutoCloseable {
     }
 
     public int requestsInFlight() {
-        return scope.admission().node().requestCount();
+        return scope.admission().nodeBudget().requestCount();
     }
 
     /**
  * Returns the payload bytes being received, stored or sent.
  */
     public long bytesInFlight() {
-        return scope.admission().node().byteCount();
+        return scope.admission().nodeBudget().byteCount();
     }
 
     /**

@@ -38,7 +38,7 @@ final class TcpListener {
  * Binds the socket. Accepted connections are added to {@code connections}.
  */
     static ChannelFuture bind(
-            ServerScope scope,
+            ShardServerContext scope,
             NetThreads threads,
             InetSocketAddress address,
             ChannelGroup connections) {
@@ -62,14 +62,14 @@ final class TcpListener {
 
     /**
  * Opens an outbound connection and serves it as if it had been accepted.
- * @param opening the bytes to send before TLS starts
+ * @param preamble the bytes to send before TLS starts
  */
     static ChannelFuture connect(
-            ServerScope scope,
+            ShardServerContext scope,
             NetThreads threads,
             InetSocketAddress address,
             ChannelGroup connections,
-            byte[] opening) {
+            byte[] preamble) {
         return new Bootstrap()
                 .group(threads.group())
                 .channel(threads.channelType())
@@ -82,7 +82,7 @@ final class TcpListener {
                             @Override
                             protected void initChannel(Channel channel) {
                                 accept(scope, connections, channel);
-                                channel.pipeline().addFirst(new Opening(opening));
+                                channel.pipeline().addFirst(new PreambleWriter(preamble));
                             }
                         })
                 .connect(address);
@@ -91,10 +91,10 @@ final class TcpListener {
     /**
  * Sends the preamble before TLS starts and then removes itself.
  */
-    private static final class Opening extends ChannelInboundHandlerAdapter {
+    private static final class PreambleWriter extends ChannelInboundHandlerAdapter {
         private final byte[] bytes;
 
-        private Opening(byte[] bytes) {
+        private PreambleWriter(byte[] bytes) {
             this.bytes = bytes;
         }
 
@@ -106,19 +106,19 @@ final class TcpListener {
         }
     }
 
-    private static void accept(ServerScope scope, ChannelGroup connections, Channel channel) {
+    private static void accept(ShardServerContext scope, ChannelGroup connections, Channel channel) {
         if (connections.size() >= scope.limits().connectionsMax()) {
             var _ = channel.close();
             return;
         }
         connections.add(channel);
-        SslHandler secure = scope.credentials().newHandler(channel.alloc());
-        secure.setHandshakeTimeoutMillis(scope.limits().handshakeTimeoutMs());
-        secure.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MS);
+        SslHandler ssl = scope.credentials().newHandler(channel.alloc());
+        ssl.setHandshakeTimeoutMillis(scope.limits().handshakeTimeoutMs());
+        ssl.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MS);
         channel.pipeline()
-                .addLast(secure)
+                .addLast(ssl)
                 .addLast(new FrameDecoder())
                 .addLast(ENCODER)
-                .addLast(new ServerHandshake(secure, scope));
+                .addLast(new ServerHandshake(ssl, scope));
     }
 }

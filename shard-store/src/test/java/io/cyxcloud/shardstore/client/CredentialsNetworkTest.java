@@ -7,10 +7,10 @@ import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.shardstore.protocol.NetThreads;
-import io.cyxcloud.shardstore.protocol.PeerRefusal;
+import io.cyxcloud.shardstore.protocol.PeerRejection;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.TestAuthority;
-import io.cyxcloud.shardstore.server.MemoryShards;
+import io.cyxcloud.shardstore.server.InMemoryShardHandler;
 import io.cyxcloud.shardstore.server.ServerLimits;
 import io.cyxcloud.shardstore.server.ServerTransports;
 import io.cyxcloud.shardstore.server.ShardServer;
@@ -50,11 +50,11 @@ class CredentialsNetworkTest {
     private static NetThreads threads;
     @TempDir private Path directory;
     private final List<AutoCloseable> open = new ArrayList<>();
-    private final MemoryShards shards = new MemoryShards(Runnable::run);
+    private final InMemoryShardHandler shards = new InMemoryShardHandler(Runnable::run);
     private TestAuthority authority;
     private TlsFiles nodeTls;
     private TlsFiles gatewayTls;
-    private NodeEndpoint at = new NodeEndpoint("127.0.0.1", 1);
+    private NodeEndpoint endpoint = new NodeEndpoint("127.0.0.1", 1);
 
     @BeforeAll
     static void loops() {
@@ -72,7 +72,7 @@ class CredentialsNetworkTest {
         nodeTls = authority.issue("node", "n1");
         gatewayTls = authority.issue("gateway", "g1");
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            at = new NodeEndpoint("127.0.0.1", socket.getLocalPort());
+            endpoint = new NodeEndpoint("127.0.0.1", socket.getLocalPort());
         }
     }
 
@@ -85,11 +85,11 @@ class CredentialsNetworkTest {
 
     @ParameterizedTest
     @EnumSource(names = {"TCP", "QUIC"})
-    void renewedCertificatesAreUsedByNewConnectionsAndOldOnesGoOn(Transport transport)
+    void newConnectionsUseRenewedCertificates(Transport transport)
             throws Exception {
         ShardServer server = server(ServerTransports.both());
         ShardClient client = client(transport, 1_000, 60_000);
-        client.ping(NODE, at).get(20, TimeUnit.SECONDS);
+        client.ping(NODE, endpoint).get(20, TimeUnit.SECONDS);
         TlsFiles old = copyOf(gatewayTls);
         authority.renew(nodeTls, "node", "n1");
         authority.renew(gatewayTls, "gateway", "g1");
@@ -98,53 +98,53 @@ class CredentialsNetworkTest {
         Awaitility.await()
                 .atMost(20, TimeUnit.SECONDS)
                 .ignoreExceptions() // The files are polled every half second.
-                .until(() -> client.ping(NODE, at).get(5, TimeUnit.SECONDS) == null);
+                .until(() -> client.ping(NODE, endpoint).get(5, TimeUnit.SECONDS) == null);
         assertThat(connections(server)).isEqualTo(2);
 
         Files.writeString(gatewayTls.certificate(), "half a cert");
-        client.ping(NODE, at).get(20, TimeUnit.SECONDS);
+        client.ping(NODE, endpoint).get(20, TimeUnit.SECONDS);
         assertThat(connections(server)).isEqualTo(2);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"TCP", "QUIC"})
-    void revokedPeersAreCutOffRefusedAndCounted(Transport transport) throws Exception {
+    void disconnectsRejectsAndCountsRevokedPeers(Transport transport) throws Exception {
         ShardServer server = server(ServerTransports.both());
         ShardClient client = client(transport, 1_000, 60_000);
-        client.ping(NODE, at).get(20, TimeUnit.SECONDS);
+        client.ping(NODE, endpoint).get(20, TimeUnit.SECONDS);
         authority.revoke(gatewayTls);
         Awaitility.await().atMost(20, TimeUnit.SECONDS).until(() -> server.connectionCount() == 0);
-        assertThatThrownBy(() -> client.ping(NODE, at).get(20, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> client.ping(NODE, endpoint).get(20, TimeUnit.SECONDS))
                 .cause()
                 .isInstanceOf(ShardException.class);
-        assertThat(server.stats().refused(PeerRefusal.REVOKED)).isPositive();
+        assertThat(server.stats().rejected(PeerRejection.REVOKED)).isPositive();
         assertThat(connections(server)).isEqualTo(1);
     }
 
     @Test
-    void revokedNodesAreRefusedByTheirClients() throws Exception {
+    void revokedNodesAreRejectedByTheirClients() throws Exception {
         var _ = server(ServerTransports.both());
         authority.revoke(nodeTls);
         ShardClient client = client(Transport.QUIC, 1_000, 60_000);
-        assertThatThrownBy(() -> client.ping(NODE, at).get(20, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> client.ping(NODE, endpoint).get(20, TimeUnit.SECONDS))
                 .cause()
                 .isInstanceOf(ShardException.class);
     }
 
     @Test
-    void withoutUdpTcpServesAndIsRemembered() throws Exception {
+    void fallsBackToTcpAndCachesTheChoice() throws Exception {
         ShardServer server = server(ServerTransports.tcpOnly());
         // This socket drops every datagram, as a firewall would.
-        try (var silent = new DatagramSocket(at.port(), InetAddress.getLoopbackAddress())) {
+        try (var silent = new DatagramSocket(endpoint.port(), InetAddress.getLoopbackAddress())) {
             assertThat(silent.isBound()).isTrue();
             ShardClient client = client(Transport.QUIC, 700, 100);
-            client.ping(NODE, at).get(20, TimeUnit.SECONDS);
+            client.ping(NODE, endpoint).get(20, TimeUnit.SECONDS);
             assertThat(server.stats().connectionsOverTcp()).isEqualTo(1);
             assertThat(received(silent)).as("datagrams of the first try").isPositive();
             Awaitility.await()
                     .atMost(20, TimeUnit.SECONDS)
                     .until(() -> server.connectionCount() == 0); // The idle timeout has closed the connection.
-            client.ping(NODE, at).get(20, TimeUnit.SECONDS);
+            client.ping(NODE, endpoint).get(20, TimeUnit.SECONDS);
             assertThat(server.stats().connectionsOverTcp()).isEqualTo(2);
             assertThat(received(silent)).as("QUIC is not tried again so soon").isZero();
         }
@@ -175,7 +175,7 @@ class CredentialsNetworkTest {
 
     private ShardServer server(ServerTransports transports) throws IOException {
         ShardServer server =
-                new ShardServer(NODE, at, shards, LIMITS, nodeTls, threads, transports);
+                new ShardServer(NODE, endpoint, shards, LIMITS, nodeTls, threads, transports);
         open.add(server);
         server.start();
         return server;
@@ -183,7 +183,7 @@ class CredentialsNetworkTest {
 
     private ShardClient client(Transport transport, int handshakeTimeoutMs, int idleTimeoutMs)
             throws IOException {
-        TransportConfig usual = TransportConfig.of(transport);
+        TransportConfig defaults = TransportConfig.of(transport);
         ShardClient client =
                 new ShardClient(
                         new ShardClientConfig(
@@ -192,12 +192,12 @@ class CredentialsNetworkTest {
                         threads,
                         new TransportConfig(
                                 transport,
-                                usual.place(),
-                                usual.datagramBytes(),
+                                defaults.locality(),
+                                defaults.datagramBytes(),
                                 handshakeTimeoutMs,
                                 60_000,
-                                usual.versionMax(),
-                                usual.quicRequestsMax()));
+                                defaults.versionMax(),
+                                defaults.quicRequestsMax()));
         open.add(client);
         return client;
     }

@@ -10,7 +10,7 @@ import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.shardstore.hash.Blake3;
 import io.cyxcloud.shardstore.protocol.NetThreads;
 import io.cyxcloud.shardstore.protocol.TestAuthority;
-import io.cyxcloud.shardstore.server.MemoryShards;
+import io.cyxcloud.shardstore.server.InMemoryShardHandler;
 import io.cyxcloud.shardstore.server.ServerLimits;
 import io.cyxcloud.shardstore.server.ServerStats;
 import io.cyxcloud.shardstore.server.ShardServer;
@@ -49,18 +49,18 @@ final class ManyStreamsTest {
     }
 
     @Test
-    void aConnectionThatHadItsRequestsIsReplaced() throws Exception {
-        TransportConfig usual = TransportConfig.of(Transport.QUIC);
-        TransportConfig worn =
+    void replacesConnectionAtRequestLimit() throws Exception {
+        TransportConfig defaults = TransportConfig.of(Transport.QUIC);
+        TransportConfig limited =
                 new TransportConfig(
-                        usual.mode(),
-                        usual.place(),
-                        usual.datagramBytes(),
-                        usual.quicHandshakeTimeoutMs(),
-                        usual.quicRetryMs(),
-                        usual.versionMax(),
+                        defaults.mode(),
+                        defaults.locality(),
+                        defaults.datagramBytes(),
+                        defaults.quicHandshakeTimeoutMs(),
+                        defaults.quicRetryMs(),
+                        defaults.versionMax(),
                         500);
-        ServerStats stats = run(1_900, worn);
+        ServerStats stats = run(1_900, limited);
         assertThat(stats.connectionsOverQuic()).isEqualTo(4);
         assertThat(stats.connectionsOverTcp()).isZero();
     }
@@ -70,17 +70,17 @@ final class ManyStreamsTest {
  */
     private ServerStats run(int requests, TransportConfig transport) throws Exception {
         TestAuthority authority = new TestAuthority(directory);
-        NodeEndpoint at;
+        NodeEndpoint endpoint;
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            at = new NodeEndpoint("127.0.0.1", socket.getLocalPort());
+            endpoint = new NodeEndpoint("127.0.0.1", socket.getLocalPort());
         }
         try (NetThreads threads = new NetThreads(2, "many");
                 ExecutorService executor = Executors.newFixedThreadPool(2);
                 ShardServer server =
                         new ShardServer(
                                 NODE,
-                                at,
-                                new MemoryShards(executor),
+                                endpoint,
+                                new InMemoryShardHandler(executor),
                                 ServerLimits.standard(),
                                 authority.issue("node", "n1"),
                                 threads);
@@ -92,29 +92,29 @@ final class ManyStreamsTest {
                                 transport)) {
             server.start();
             byte[] content = new byte[1000];
-            client.put(NODE, at, SHARD, Unpooled.wrappedBuffer(content), Blake3.hash(content))
+            client.put(NODE, endpoint, SHARD, Unpooled.wrappedBuffer(content), Blake3.hash(content))
                     .get(10, TimeUnit.SECONDS);
-            Semaphore room = new Semaphore(IN_FLIGHT);
-            AtomicInteger answered = new AtomicInteger();
+            Semaphore permits = new Semaphore(IN_FLIGHT);
+            AtomicInteger completed = new AtomicInteger();
             AtomicReference<@Nullable Throwable> failed = new AtomicReference<>();
             for (int i = 0; i < requests && failed.get() == null; i++) {
-                assertThat(room.tryAcquire(20, TimeUnit.SECONDS))
-                        .as("stalled after %s requests", answered)
+                assertThat(permits.tryAcquire(20, TimeUnit.SECONDS))
+                        .as("stalled after %s requests", completed)
                         .isTrue();
                 var _ =
-                        client.stat(NODE, at, SHARD)
+                        client.stat(NODE, endpoint, SHARD)
                                 .whenComplete((stat, failure) -> {
                                     if (failure == null) {
-                                        answered.incrementAndGet();
+                                        completed.incrementAndGet();
                                     } else {
                                         failed.compareAndSet(null, failure);
                                     }
-                                    room.release();
+                                    permits.release();
                                 });
             }
-            assertThat(room.tryAcquire(IN_FLIGHT, 20, TimeUnit.SECONDS)).isTrue();
+            assertThat(permits.tryAcquire(IN_FLIGHT, 20, TimeUnit.SECONDS)).isTrue();
             assertThat(failed.get()).isNull();
-            assertThat(answered).hasValue(requests);
+            assertThat(completed).hasValue(requests);
             return server.stats();
         }
     }

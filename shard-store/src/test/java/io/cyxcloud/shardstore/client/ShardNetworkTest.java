@@ -13,14 +13,14 @@ import io.cyxcloud.events.value.TlsFiles;
 import io.cyxcloud.shardstore.hash.Blake3;
 import io.cyxcloud.shardstore.protocol.NetThreads;
 import io.cyxcloud.shardstore.protocol.NodeReport;
-import io.cyxcloud.shardstore.protocol.PeerRefusal;
+import io.cyxcloud.shardstore.protocol.PeerRejection;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.cyxcloud.shardstore.protocol.ShardPage;
 import io.cyxcloud.shardstore.protocol.ShardRange;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import io.cyxcloud.shardstore.protocol.TestAuthority;
-import io.cyxcloud.shardstore.server.MemoryShards;
+import io.cyxcloud.shardstore.server.InMemoryShardHandler;
 import io.cyxcloud.shardstore.server.ServerLimits;
 import io.cyxcloud.shardstore.server.ServerStats;
 import io.cyxcloud.shardstore.server.ServerTransports;
@@ -78,8 +78,8 @@ class ShardNetworkTest {
 
     private final List<AutoCloseable> open = new ArrayList<>();
     private final List<ByteBuf> payloads = new ArrayList<>();
-    private MemoryShards shards;
-    private NodeEndpoint at = new NodeEndpoint("127.0.0.1", 1);
+    private InMemoryShardHandler shards;
+    private NodeEndpoint endpoint = new NodeEndpoint("127.0.0.1", 1);
 
     @BeforeAll
     static void certificates() {
@@ -100,9 +100,9 @@ class ShardNetworkTest {
 
     @BeforeEach
     void freePort() throws IOException {
-        shards = new MemoryShards(executor);
+        shards = new InMemoryShardHandler(executor);
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            at = new NodeEndpoint("127.0.0.1", socket.getLocalPort());
+            endpoint = new NodeEndpoint("127.0.0.1", socket.getLocalPort());
         }
     }
 
@@ -124,9 +124,9 @@ class ShardNetworkTest {
         byte[] content = random(size, 1);
         put(client, shard(0), content).get(10, TimeUnit.SECONDS);
         assertThat(read(client, shard(0), 0, size)).isEqualTo(content);
-        assertThat(client.stat(NODE, at, shard(0)).get(10, TimeUnit.SECONDS))
+        assertThat(client.stat(NODE, endpoint, shard(0)).get(10, TimeUnit.SECONDS))
                 .isEqualTo(new ShardStat(size, Blake3.hash(content)));
-        client.ping(NODE, at).get(10, TimeUnit.SECONDS);
+        client.ping(NODE, endpoint).get(10, TimeUnit.SECONDS);
         assertThat(server.connectionCount()).isEqualTo(1);
         Awaitility.await().until(() -> server.requestsInFlight() == 0);
         assertThat(server.bytesInFlight()).isZero();
@@ -139,7 +139,7 @@ class ShardNetworkTest {
     }
 
     @Test
-    void rangesAreCutOutOfCheckedBlocks() throws Exception {
+    void readsRangesFromVerifiedBlocks() throws Exception {
         var _ = server(LIMITS);
         ShardClient client = client(gatewayTls);
         byte[] content = random(200_000, 2);
@@ -152,8 +152,8 @@ class ShardNetworkTest {
             assertThat(read(client, shard(0), range[0], range[1])).isEqualTo(expected);
         }
         assertThat(read(client, shard(0), 200_000, 0)).isEmpty();
-        assertFails(client.get(NODE, at, shard(0), 199_999, 2), ShardFailure.REFUSED);
-        assertFails(client.get(NODE, at, shard(1), 0, 1), ShardFailure.NOT_FOUND);
+        assertFails(client.get(NODE, endpoint, shard(0), 199_999, 2), ShardFailure.REJECTED);
+        assertFails(client.get(NODE, endpoint, shard(1), 0, 1), ShardFailure.NOT_FOUND);
     }
 
     @Test
@@ -167,7 +167,7 @@ class ShardNetworkTest {
         CompletableFuture.allOf(puts.toArray(CompletableFuture[]::new)).get(20, TimeUnit.SECONDS);
         List<CompletableFuture<ByteBuf>> gets = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
-            gets.add(client.get(NODE, at, shard(i), 0, i * 170));
+            gets.add(client.get(NODE, endpoint, shard(i), 0, i * 170));
         }
         for (int i = 0; i < 200; i++) {
             assertThat(take(gets.get(i).get(20, TimeUnit.SECONDS))).isEqualTo(random(i * 170, i));
@@ -176,59 +176,59 @@ class ShardNetworkTest {
     }
 
     @Test
-    void wrongHashAndRottenBlocksAreCorrupt() throws Exception {
+    void reportsWrongHashAndBadBlocksAsCorrupt() throws Exception {
         var _ = server(LIMITS);
         ShardClient client = client(gatewayTls);
         ByteBuf payload = payload(random(1_000, 3));
-        var wrong = client.put(NODE, at, shard(0), payload, Bytes.copyOf(new byte[32]));
+        var wrong = client.put(NODE, endpoint, shard(0), payload, Bytes.copyOf(new byte[32]));
         assertFails(wrong, ShardFailure.CORRUPT);
         put(client, shard(0), random(1_000, 3)).get(10, TimeUnit.SECONDS);
         shards.corrupting = true;
-        assertFails(client.get(NODE, at, shard(0), 0, 1_000), ShardFailure.CORRUPT);
+        assertFails(client.get(NODE, endpoint, shard(0), 0, 1_000), ShardFailure.CORRUPT);
     }
 
     @Test
-    void rolesMayDoWhatTheyMay() throws Exception {
+    void enforcesRolePermissions() throws Exception {
         var _ = server(LIMITS);
         shards.shards.put(shard(0), new byte[10]);
         ShardClient operator = client(authority.issue("operator", "anna"));
-        assertFails(put(operator, shard(1), new byte[300_000]), ShardFailure.REFUSED);
+        assertFails(put(operator, shard(1), new byte[300_000]), ShardFailure.REJECTED);
         assertThat(read(operator, shard(0), 0, 10)).hasSize(10);
         ShardClient placement = client(authority.issue("placement", "p1"));
-        assertFails(placement.get(NODE, at, shard(0), 0, 10), ShardFailure.REFUSED);
-        assertFails(placement.stat(NODE, at, shard(0)), ShardFailure.REFUSED);
-        placement.ping(NODE, at).get(10, TimeUnit.SECONDS);
+        assertFails(placement.get(NODE, endpoint, shard(0), 0, 10), ShardFailure.REJECTED);
+        assertFails(placement.stat(NODE, endpoint, shard(0)), ShardFailure.REJECTED);
+        placement.ping(NODE, endpoint).get(10, TimeUnit.SECONDS);
         assertThat(shards.shards).containsOnlyKeys(shard(0));
     }
 
     @Test
-    void anotherNodeBehindTheAddressIsRefused() throws Exception {
+    void anotherNodeBehindTheAddressIsRejected() throws Exception {
         var _ = server(LIMITS);
         ShardClient client = client(gatewayTls);
-        assertFails(client.ping(new NodeId("n2"), at), ShardFailure.REFUSED);
+        assertFails(client.ping(new NodeId("n2"), endpoint), ShardFailure.REJECTED);
         assertThatThrownBy(() ->
-                        new ShardServer(new NodeId("n2"), at, shards, LIMITS, nodeTls, threads))
+                        new ShardServer(new NodeId("n2"), endpoint, shards, LIMITS, nodeTls, threads))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("n2");
     }
 
     @Test
-    void strangersAndExpiredCertificatesAreRefused() throws Exception {
+    void rejectsUntrustedAndExpiredCertificates() throws Exception {
         ShardServer server = server(LIMITS);
         ShardClient expired = client(authority.issueExpired("gateway", "g1"));
-        assertFails(expired.ping(NODE, at), ShardFailure.UNAVAILABLE);
+        assertFails(expired.ping(NODE, endpoint), ShardFailure.UNAVAILABLE);
         Path other = java.nio.file.Files.createDirectories(directory.resolve("other-ca"));
-        ShardClient stranger = client(new TestAuthority(other).issue("gateway", "g1"));
-        assertFails(stranger.ping(NODE, at), ShardFailure.UNAVAILABLE);
-        assertNobodyWithoutCertificate();
+        ShardClient untrusted = client(new TestAuthority(other).issue("gateway", "g1"));
+        assertFails(untrusted.ping(NODE, endpoint), ShardFailure.UNAVAILABLE);
+        assertRejectsClientWithoutCertificate();
         // Over QUIC, each client also falls back to TCP.
         int tries = transport == Transport.QUIC ? 2 : 1;
-        assertThat(server.stats().refused(PeerRefusal.EXPIRED)).isEqualTo(tries);
-        assertThat(server.stats().refused(PeerRefusal.NO_CERTIFICATE)).isEqualTo(1);
+        assertThat(server.stats().rejected(PeerRejection.EXPIRED)).isEqualTo(tries);
+        assertThat(server.stats().rejected(PeerRejection.NO_CERTIFICATE)).isEqualTo(1);
         Awaitility.await().until(() -> server.connectionCount() == 0);
     }
 
-    private void assertNobodyWithoutCertificate() throws Exception {
+    private void assertRejectsClientWithoutCertificate() throws Exception {
         KeyStore trust = KeyStore.getInstance("PKCS12");
         trust.load(null, null);
         try (var in = java.nio.file.Files.newInputStream(nodeTls.authority())) {
@@ -240,7 +240,7 @@ class ShardNetworkTest {
         SSLContext context = SSLContext.getInstance("TLSv1.3");
         context.init(null, managers.getTrustManagers(), null);
         try (SSLSocket socket =
-                (SSLSocket) context.getSocketFactory().createSocket(at.host(), at.port())) {
+                (SSLSocket) context.getSocketFactory().createSocket(endpoint.host(), endpoint.port())) {
             socket.setSoTimeout(5_000);
             assertThatThrownBy(
                             () -> {
@@ -254,9 +254,9 @@ class ShardNetworkTest {
     }
 
     @Test
-    void deadNodeCostsLittleAndComesBack() throws Exception {
+    void failsFastOnDeadNodeAndReconnects() throws Exception {
         ShardClient client = client(gatewayTls);
-        assertFails(client.ping(NODE, at), ShardFailure.UNAVAILABLE);
+        assertFails(client.ping(NODE, endpoint), ShardFailure.UNAVAILABLE);
         CompletableFuture<Void> soon = put(client, shard(0), new byte[1000]);
         assertFails(soon, ShardFailure.UNAVAILABLE);
         var _ = server(LIMITS);
@@ -264,7 +264,7 @@ class ShardNetworkTest {
                 .atMost(5, TimeUnit.SECONDS)
                 .ignoreExceptions()
                 .until(() -> {
-                    client.ping(NODE, at).get(5, TimeUnit.SECONDS);
+                    client.ping(NODE, endpoint).get(5, TimeUnit.SECONDS);
                     return true;
                 });
     }
@@ -285,7 +285,7 @@ class ShardNetworkTest {
     }
 
     @Test
-    void overloadIsBusyAndTheConnectionGoesOn() throws Exception {
+    void overloadReturnsBusyAndKeepsConnection() throws Exception {
         ShardServer server =
                 server(new ServerLimits(8, 64, 64, 64 << 20, 100_000, 5_000, 5_000, 60_000, 70));
         ShardClient client = client(gatewayTls);
@@ -308,7 +308,7 @@ class ShardNetworkTest {
     }
 
     @Test
-    void busyNodesAreLeftAloneForAsLongAsTheyAsk() throws Exception {
+    void honorsRetryAfterOfBusyNode() throws Exception {
         int waitMs = 400;
         ShardServer server =
                 server(
@@ -320,7 +320,7 @@ class ShardNetworkTest {
         Awaitility.await().until(() -> server.bytesInFlight() == 90_000);
         long startNanos = System.nanoTime();
         assertFails(put(client, shard(1), random(90_000, 7)), ShardFailure.BUSY);
-        client.ping(NODE, at).get(10, TimeUnit.SECONDS);
+        client.ping(NODE, endpoint).get(10, TimeUnit.SECONDS);
         assertThat(System.nanoTime() - startNanos)
                 .isGreaterThan(TimeUnit.MILLISECONDS.toNanos(waitMs));
         assertThat(server.stats().requestsBusy()).isEqualTo(1);
@@ -329,7 +329,7 @@ class ShardNetworkTest {
     }
 
     @Test
-    void clientBoundsWhatWaits() throws Exception {
+    void clientBoundsItsQueue() throws Exception {
         var _ = server(LIMITS);
         ShardClient client =
                 opened(
@@ -352,7 +352,7 @@ class ShardNetworkTest {
     }
 
     @Test
-    void silenceTimesOutAndCancelledGetsAreForgotten() throws Exception {
+    void timesOutAndDiscardsCancelledGets() throws Exception {
         ShardServer server = server(LIMITS);
         ShardClient client =
                 opened(
@@ -363,8 +363,8 @@ class ShardNetworkTest {
                                 threads,
                                 TransportConfig.of(transport)));
         shards.shards.put(shard(5), random(5_000_000, 8));
-        client.ping(NODE, at).get(10, TimeUnit.SECONDS);
-        var cancelled = client.get(NODE, at, shard(5), 0, 5_000_000);
+        client.ping(NODE, endpoint).get(10, TimeUnit.SECONDS);
+        var cancelled = client.get(NODE, endpoint, shard(5), 0, 5_000_000);
         cancelled.cancel(false);
         assertThat(read(client, shard(5), 0, 10)).hasSize(10);
         shards.gate = new CompletableFuture<>();
@@ -384,9 +384,9 @@ class ShardNetworkTest {
                                 threads,
                                 TransportConfig.of(transport)));
         try (ServerSocket silent =
-                new ServerSocket(at.port(), 1, InetAddress.getLoopbackAddress())) {
+                new ServerSocket(endpoint.port(), 1, InetAddress.getLoopbackAddress())) {
             assertThat(silent.isBound()).isTrue();
-            assertFails(client.ping(NODE, at), ShardFailure.UNAVAILABLE);
+            assertFails(client.ping(NODE, endpoint), ShardFailure.UNAVAILABLE);
         }
     }
 
@@ -402,11 +402,11 @@ class ShardNetworkTest {
                                 threads,
                                 TransportConfig.of(transport)));
         for (int round = 0; round < 2; round++) {
-            client.ping(NODE, at).get(10, TimeUnit.SECONDS);
+            client.ping(NODE, endpoint).get(10, TimeUnit.SECONDS);
             Awaitility.await().until(() -> server.connectionCount() == 0);
         }
         for (int i = 0; i < 200; i++) { // Race requests against the idle timer.
-            client.ping(NODE, at).get(10, TimeUnit.SECONDS);
+            client.ping(NODE, endpoint).get(10, TimeUnit.SECONDS);
         }
     }
 
@@ -418,57 +418,57 @@ class ShardNetworkTest {
             put(gateway, shard(i), random(100, i)).get(10, TimeUnit.SECONDS);
         }
         ShardClient repair = client(authority.issue("repair", "r1"));
-        ShardPage first = repair.list(NODE, at, ShardRange.all(), 3).get(10, TimeUnit.SECONDS);
+        ShardPage first = repair.list(NODE, endpoint, ShardRange.all(), 3).get(10, TimeUnit.SECONDS);
         assertThat(first.more()).isTrue();
-        ShardRange rest = ShardRange.all().behind(first.shards().getLast().id());
-        ShardPage second = repair.list(NODE, at, rest, 3).get(10, TimeUnit.SECONDS);
+        ShardRange rest = ShardRange.all().resumeAfter(first.shards().getLast().id());
+        ShardPage second = repair.list(NODE, endpoint, rest, 3).get(10, TimeUnit.SECONDS);
         assertThat(second.more()).isFalse();
         assertThat(second.shards())
                 .extracting(ShardPage.Entry::id)
                 .containsExactly(shard(3), shard(4));
-        assertThat(repair.verify(NODE, at, shard(3)).get(10, TimeUnit.SECONDS))
+        assertThat(repair.verify(NODE, endpoint, shard(3)).get(10, TimeUnit.SECONDS))
                 .isEqualTo(second.shards().getFirst().stat());
         shards.corrupting = true;
-        assertFails(repair.verify(NODE, at, shard(3)), ShardFailure.CORRUPT);
-        repair.delete(NODE, at, shard(3)).get(10, TimeUnit.SECONDS);
-        repair.delete(NODE, at, shard(3)).get(10, TimeUnit.SECONDS);
-        assertFails(repair.stat(NODE, at, shard(3)), ShardFailure.NOT_FOUND);
-        assertThat(gateway.health(NODE, at).get(10, TimeUnit.SECONDS))
+        assertFails(repair.verify(NODE, endpoint, shard(3)), ShardFailure.CORRUPT);
+        repair.delete(NODE, endpoint, shard(3)).get(10, TimeUnit.SECONDS);
+        repair.delete(NODE, endpoint, shard(3)).get(10, TimeUnit.SECONDS);
+        assertFails(repair.stat(NODE, endpoint, shard(3)), ShardFailure.NOT_FOUND);
+        assertThat(gateway.health(NODE, endpoint).get(10, TimeUnit.SECONDS))
                 .isEqualTo(new NodeReport(NodeReport.Level.DEGRADED, "tired", 0, 100, 60));
     }
 
     @Test
-    void onlyWhoMayDeletesAndLists() throws Exception {
+    void restrictsDeleteAndListByRole() throws Exception {
         ShardServer server = server(LIMITS);
         shards.shards.put(shard(0), new byte[10]);
         ShardClient gateway = client(gatewayTls);
-        assertFails(gateway.delete(NODE, at, shard(0)), ShardFailure.REFUSED);
-        assertFails(gateway.list(NODE, at, ShardRange.all(), 1), ShardFailure.REFUSED);
-        assertFails(gateway.verify(NODE, at, shard(0)), ShardFailure.REFUSED);
+        assertFails(gateway.delete(NODE, endpoint, shard(0)), ShardFailure.REJECTED);
+        assertFails(gateway.list(NODE, endpoint, ShardRange.all(), 1), ShardFailure.REJECTED);
+        assertFails(gateway.verify(NODE, endpoint, shard(0)), ShardFailure.REJECTED);
         ShardClient node = client(authority.issue("node", "n7"));
-        assertFails(node.delete(NODE, at, shard(0)), ShardFailure.REFUSED);
-        assertThat(server.stats().requestsRefused()).isEqualTo(4);
+        assertFails(node.delete(NODE, endpoint, shard(0)), ShardFailure.REJECTED);
+        assertThat(server.stats().requestsRejected()).isEqualTo(4);
         client(authority.issue("placement", "p1"))
-                .delete(NODE, at, shard(0))
+                .delete(NODE, endpoint, shard(0))
                 .get(10, TimeUnit.SECONDS);
         assertThat(shards.shards).isEmpty();
     }
 
     @Test
-    void olderPeersAreUnderstood() throws Exception {
+    void interoperatesWithOlderPeers() throws Exception {
         ServerTransports old = new ServerTransports(true, 16_000, 1);
         ShardServer server =
-                opened(new ShardServer(NODE, at, shards, LIMITS, nodeTls, threads, old));
+                opened(new ShardServer(NODE, endpoint, shards, LIMITS, nodeTls, threads, old));
         server.start();
         ShardClient client = client(authority.issue("repair", "r1"));
         put(client, shard(0), random(70_000, 1)).get(10, TimeUnit.SECONDS);
         assertThat(read(client, shard(0), 0, 70_000)).hasSize(70_000);
-        assertFails(client.delete(NODE, at, shard(0)), ShardFailure.REFUSED);
+        assertFails(client.delete(NODE, endpoint, shard(0)), ShardFailure.REJECTED);
         assertThat(read(client, shard(0), 0, 10)).hasSize(10);
     }
 
     private ShardServer server(ServerLimits limits) throws IOException {
-        ShardServer server = opened(new ShardServer(NODE, at, shards, limits, nodeTls, threads));
+        ShardServer server = opened(new ShardServer(NODE, endpoint, shards, limits, nodeTls, threads));
         server.start();
         return server;
     }
@@ -485,7 +485,7 @@ class ShardNetworkTest {
     }
 
     private CompletableFuture<Void> put(ShardClient client, ShardId id, byte[] content) {
-        return client.put(NODE, at, id, payload(content), Blake3.hash(content));
+        return client.put(NODE, endpoint, id, payload(content), Blake3.hash(content));
     }
 
     private ByteBuf payload(byte[] content) {
@@ -495,7 +495,7 @@ class ShardNetworkTest {
     }
 
     private byte[] read(ShardClient client, ShardId id, int offset, int length) throws Exception {
-        return take(client.get(NODE, at, id, offset, length).get(20, TimeUnit.SECONDS));
+        return take(client.get(NODE, endpoint, id, offset, length).get(20, TimeUnit.SECONDS));
     }
 
     private static byte[] take(ByteBuf bytes) {

@@ -2,7 +2,7 @@ package io.cyxcloud.shardstore.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.shardstore.client.TransportConfig.Place;
+import io.cyxcloud.shardstore.client.TransportConfig.Locality;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,11 +27,11 @@ class TransportChoiceTest {
         "AUTO, UNKNOWN,    2, true,  true"
     })
     void locationAndRoundTripDecide(
-            Transport mode, Place place, long roundTripMs, boolean works, boolean quic) {
+            Transport mode, Locality place, long roundTripMs, boolean works, boolean quic) {
         long nanos =
                 roundTripMs < 0
                         ? TransportChoice.UNMEASURED
                         : TimeUnit.MILLISECONDS.toNanos(roundTripMs);
-        assertThat(TransportChoice.quic(mode, place, nanos, works)).isEqualTo(quic);
+        assertThat(TransportChoice.useQuic(mode, place, nanos, works)).isEqualTo(quic);
     }
 }

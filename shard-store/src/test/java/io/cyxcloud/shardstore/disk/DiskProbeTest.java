@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 final class DiskProbeTest {
     private final IOException broken = new IOException("Input/output error");
 
-    private final SimulatedFiles files = new SimulatedFiles(new Fuse());
-    private final SegmentUse use =
-            SegmentUse.of(Map.of(0L, 10L, 1L, 10L, 2L, 10L, 3L, 0L), Map.of());
+    private final SimulatedFiles files = new SimulatedFiles(new DiskFaultInjector());
+    private final SegmentUsage use =
+            SegmentUsage.of(Map.of(0L, 10L, 1L, 10L, 2L, 10L, 3L, 0L), Map.of());
     private final List<Long> suspects = new ArrayList<>();
     private final List<String> lost = new ArrayList<>();
     private final DiskProbe probe = new DiskProbe("d", files, use, suspects::add, lost::add);
@@ -36,7 +36,7 @@ final class DiskProbeTest {
     }
 
     @Test
-    void oneUnreadableSegmentIsItsOwnTrouble() {
+    void oneUnreadableSegmentIsOnlySuspect() {
         files.unreadable.put(1L, broken);
         steps(20);
         assertThat(lost).isEmpty();
@@ -44,13 +44,13 @@ final class DiskProbeTest {
     }
 
     @Test
-    void nothingThatAnswersIsALostDiskAndIsToldOnce() {
+    void reportsUnreadableDiskAsLostOnce() {
         for (long segment = 0; segment < 3; segment++) {
             files.unreadable.put(segment, broken);
         }
-        assertThat(probe.silence()).isNull();
+        assertThat(probe.lastFailure()).isNull();
         steps(1);
-        assertThat(probe.silence()).as("degraded after the first failure").contains("is not responding", "Input/output");
+        assertThat(probe.lastFailure()).as("degraded after the first failure").contains("is not responding", "Input/output");
         steps(DiskProbe.FAILURE_COUNT_MAX - 2);
         assertThat(lost).isEmpty();
         steps(20);
@@ -58,7 +58,7 @@ final class DiskProbeTest {
     }
 
     @Test
-    void aDiskThatComesBackInTimeIsNot() {
+    void diskThatRecoversInTimeIsNotLost() {
         for (int round = 0; round < 10; round++) {
             for (long segment = 0; segment < 3; segment++) {
                 files.unreadable.put(segment, broken);
@@ -66,13 +66,13 @@ final class DiskProbeTest {
             steps(DiskProbe.FAILURE_COUNT_MAX - 1);
             files.unreadable.clear();
             steps(1);
-            assertThat(probe.silence()).isNull();
+            assertThat(probe.lastFailure()).isNull();
         }
         assertThat(lost).isEmpty();
     }
 
     @Test
-    void aProcessWithoutFreeFilesLosesNoDisk() {
+    void ignoresFileDescriptorExhaustion() {
         for (long segment = 0; segment < 3; segment++) {
             files.unreadable.put(segment, new IOException("segment: Too many open files"));
         }
@@ -81,7 +81,7 @@ final class DiskProbeTest {
     }
 
     @Test
-    void whatCompactionRemovedIsNoFailureAndAnEmptyDiskNoLoss() throws IOException {
+    void ignoresCompactedSegmentsAndEmptyDisk() throws IOException {
         for (long segment = 0; segment < 3; segment++) {
             files.delete(segment);
             use.remove(segment);

@@ -33,20 +33,20 @@ final class EngineModelTest {
 
     private final Set<Integer> stored = new HashSet<>();
     // Shards that were corrupted, or unacknowledged at a power cut. Reads may fail but must never return wrong bytes.
-    private final Set<Integer> doubtful = new HashSet<>();
+    private final Set<Integer> uncertain = new HashSet<>();
     private Random random = new Random(0);
-    private Path folder = Path.of("");
+    private Path directory = Path.of("");
     private int copies;
 
     @SuppressWarnings("NullAway.Init")
     private ShardEngine engine;
 
     @RepeatedTest(1)
-    void behavesAsTheModel(RepetitionInfo repetition) throws Exception {
+    void matchesModel(RepetitionInfo repetition) throws Exception {
         long seed = Long.getLong("seed", System.nanoTime() + repetition.getCurrentRepetition());
         System.out.println("EngineModelTest -Dseed=" + seed);
         random = new Random(seed);
-        folder = temp.resolve("0");
+        directory = temp.resolve("0");
         engine = open();
         try {
             for (int step = 0; step < STEPS; step++) {
@@ -87,7 +87,7 @@ final class EngineModelTest {
         int number = random.nextInt(SHARDS);
         assertThat(TestShards.outcome(TestShards.put(engine, number))).isEmpty();
         stored.add(number);
-        doubtful.remove(number);
+        uncertain.remove(number);
         check(number);
     }
 
@@ -98,7 +98,7 @@ final class EngineModelTest {
             int number = (first + i / 2) % SHARDS; // Put each shard twice, concurrently.
             all.add(TestShards.put(engine, number));
             stored.add(number);
-            doubtful.remove(number);
+            uncertain.remove(number);
         }
         all.forEach(done -> assertThat(TestShards.outcome(done)).isEmpty());
     }
@@ -119,10 +119,10 @@ final class EngineModelTest {
     private void loseIndex() throws IOException {
         engine.close();
         if (random.nextBoolean()) {
-            TestFolders.delete(folder.resolve("index"));
+            TestDirectories.delete(directory.resolve("index"));
         } else {
             Files.writeString(
-                    folder.resolve("index").resolve("CURRENT"),
+                    directory.resolve("index").resolve("CURRENT"),
                     "nonsense",
                     StandardOpenOption.TRUNCATE_EXISTING);
         }
@@ -131,9 +131,9 @@ final class EngineModelTest {
     }
 
     private void kill() throws IOException {
-        Path copy = copyFolder();
+        Path copy = copyDirectory();
         engine.close();
-        folder = copy;
+        directory = copy;
         engine = open();
         checkAll();
     }
@@ -142,7 +142,7 @@ final class EngineModelTest {
  * Simulates a power cut. Operations after the {@code before} snapshot count as unacknowledged.
  */
     private void cutPower() throws IOException {
-        Path before = copyFolder();
+        Path before = copyDirectory();
         Set<Integer> touched = new HashSet<>();
         List<CompletableFuture<Void>> all = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
@@ -156,9 +156,9 @@ final class EngineModelTest {
         all.forEach(done -> assertThat(TestShards.outcome(done)).isEmpty());
         engine.close();
         tear(before);
-        folder = before;
+        directory = before;
         engine = open();
-        doubtful.addAll(touched);
+        uncertain.addAll(touched);
         checkAll();
     }
 
@@ -166,23 +166,23 @@ final class EngineModelTest {
  * Copies a random part of the log written after the {@code before} snapshot into that snapshot.
  */
     private void tear(Path before) throws IOException {
-        List<Path> now = TestFolders.segments(folder);
-        int kept = TestFolders.segments(before).size();
-        long durable = Files.size(TestFolders.segment(before, kept - 1L));
+        List<Path> now = TestDirectories.segments(directory);
+        int kept = TestDirectories.segments(before).size();
+        long durable = Files.size(TestDirectories.segment(before, kept - 1L));
         int last = kept - 1 + random.nextInt(now.size() - kept + 1);
         for (int segment = kept - 1; segment <= last; segment++) {
-            Path target = TestFolders.segment(before, segment);
+            Path target = TestDirectories.segment(before, segment);
             Files.deleteIfExists(target);
-            Files.copy(TestFolders.segment(folder, segment), target);
+            Files.copy(TestDirectories.segment(directory, segment), target);
         }
-        Path torn = TestFolders.segment(before, last);
+        Path torn = TestDirectories.segment(before, last);
         long from = last == kept - 1 ? durable : 0;
         long size = Files.size(torn);
         if (size > from && random.nextBoolean()) {
-            TestFolders.truncate(torn, from + random.nextLong(size - from));
+            TestDirectories.truncate(torn, from + random.nextLong(size - from));
         } else if (size > from) {
             long at = from + random.nextLong(size - from);
-            TestFolders.zero(torn, at, random.nextInt((int) (size - at)) + 1);
+            TestDirectories.zero(torn, at, random.nextInt((int) (size - at)) + 1);
         }
     }
 
@@ -190,11 +190,11 @@ final class EngineModelTest {
  * Flips one bit. Half of the flips target the header, since uniform flips would nearly always hit the payload.
  */
     private void flipBit() throws IOException {
-        List<Path> segments = TestFolders.segments(folder);
+        List<Path> segments = TestDirectories.segments(directory);
         int segment = random.nextInt(segments.size());
         long size = Files.size(segments.get(segment));
         List<StoredRecord> records = new ArrayList<>();
-        try (SegmentFiles reading = new DiskSegmentFiles(folder.resolve("segments"))) {
+        try (SegmentFiles reading = new DiskSegmentFiles(directory.resolve("segments"))) {
             var _ =
                     new SegmentScan(reading)
                             .scan(
@@ -211,10 +211,10 @@ final class EngineModelTest {
         // A corrupt tombstone may resurrect its shard.
         for (int number = 0; number < SHARDS; number++) {
             if (TestShards.id(number).equals(hit.header.shard())) {
-                doubtful.add(number);
+                uncertain.add(number);
             }
         }
-        TestFolders.flipBit(segments.get(segment), index, random.nextInt(8));
+        TestDirectories.flipBit(segments.get(segment), index, random.nextInt(8));
     }
 
     private record StoredRecord(RecordHeader header, LogPoint at) {
@@ -230,7 +230,7 @@ final class EngineModelTest {
         Set<ShardId> known = new HashSet<>();
         engine.forEach((id, stat) -> known.add(id));
         for (int number : stored) {
-            if (!doubtful.contains(number)) {
+            if (!uncertain.contains(number)) {
                 assertThat(known).contains(TestShards.id(number));
             }
         }
@@ -240,15 +240,15 @@ final class EngineModelTest {
         byte[] expected = TestShards.bytes(number);
         int offset = random.nextInt(expected.length + 1);
         int length = random.nextInt(expected.length - offset + 1);
-        boolean sure = !doubtful.contains(number);
+        boolean certain = !uncertain.contains(number);
         try {
             assertThat(TestShards.read(engine, number, offset, length))
                     .as("shard %d", number)
                     .isEqualTo(Arrays.copyOfRange(expected, offset, offset + length));
-            assertThat(stored.contains(number) || !sure).as("deleted shard %d reappeared", number).isTrue();
+            assertThat(stored.contains(number) || !certain).as("deleted shard %d reappeared", number).isTrue();
         } catch (ShardException e) {
             ShardFailure failure = e.failure();
-            if (sure) {
+            if (certain) {
                 assertThat(stored).as("shard %d: %s", number, e).doesNotContain(number);
                 assertThat(failure).isEqualTo(ShardFailure.NOT_FOUND);
             } else {
@@ -266,11 +266,11 @@ final class EngineModelTest {
         }
     }
 
-    private Path copyFolder() throws IOException {
-        return TestFolders.copy(folder, temp.resolve(String.valueOf(++copies)));
+    private Path copyDirectory() throws IOException {
+        return TestDirectories.copy(directory, temp.resolve(String.valueOf(++copies)));
     }
 
     private ShardEngine open() {
-        return ShardEngine.open(folder, TestShards.CONFIG);
+        return ShardEngine.open(directory, TestShards.CONFIG);
     }
 }

@@ -42,13 +42,13 @@ final class FullDiskTest {
     @Test
     void compactionNeedsNoFreeSpaceWhereHolesCanBePunched() throws IOException {
         deleteAllButEveryThird();
-        long before = store.use.sizeBytes();
+        long before = store.usage.sizeBytes();
         leaveFree(0);
 
         compact();
 
-        assertThat(store.use.sizeBytes()).isLessThan(before / 2);
-        assertThat(store.files.freeBytes()).isEqualTo(before - store.use.sizeBytes());
+        assertThat(store.usage.sizeBytes()).isLessThan(before / 2);
+        assertThat(store.files.freeBytes()).isEqualTo(before - store.usage.sizeBytes());
         store.index.lose();
         store.open();
         assertOnlyEveryThirdExists();
@@ -57,7 +57,7 @@ final class FullDiskTest {
     @Test
     void withoutHolesCompactionWaitsForSpaceAndThenContinues() throws IOException {
         deleteAllButEveryThird();
-        long before = store.use.sizeBytes();
+        long before = store.usage.sizeBytes();
         store.files.punchesHoles = false;
         leaveFree(PAGE);
 
@@ -66,7 +66,7 @@ final class FullDiskTest {
 
         leaveFree(16 * PAGE);
         compact();
-        assertThat(store.use.sizeBytes()).isLessThan(before / 2);
+        assertThat(store.usage.sizeBytes()).isLessThan(before / 2);
         assertOnlyEveryThirdExists();
     }
 
@@ -75,24 +75,24 @@ final class FullDiskTest {
         for (int number = 0; number < COUNT; number++) {
             assertThat(delete(number)).isEmpty();
         }
-        store.index.notePublished(store.log.end());
+        store.index.markPublished(store.log.end());
 
         compact();
 
-        assertThat(store.use.sizeBytes()).isZero();
+        assertThat(store.usage.sizeBytes()).isZero();
     }
 
     @Test
     void aRunningCompactionDoesNotCountAgainstTheCapacity() throws IOException {
         deleteAllButEveryThird();
-        long before = store.use.chargedBytes();
+        long before = store.usage.chargedBytes();
 
         assertThat(
                         store.compactor.step(
                                 SpacePressure.NONE,
                                 _ -> {
-                                    assertThat(store.use.sizeBytes()).isGreaterThan(before);
-                                    assertThat(store.use.chargedBytes()).isEqualTo(before);
+                                    assertThat(store.usage.sizeBytes()).isGreaterThan(before);
+                                    assertThat(store.usage.chargedBytes()).isEqualTo(before);
                                     return true;
                                 }))
                 .isTrue();
@@ -121,9 +121,9 @@ final class FullDiskTest {
     private void compact() throws IOException {
         for (int step = 0; step < COUNT; step++) {
             var _ = store.compactor.step(SpacePressure.FULL, _ -> true);
-            store.index.notePublished(store.log.end());
+            store.index.markPublished(store.log.end());
         }
-        store.checkUse();
+        store.checkUsage();
     }
 
     private void deleteAllButEveryThird() {
@@ -132,7 +132,7 @@ final class FullDiskTest {
                 assertThat(delete(number)).isEmpty();
             }
         }
-        store.index.notePublished(store.log.end());
+        store.index.markPublished(store.log.end());
     }
 
     private void assertOnlyEveryThirdExists() {

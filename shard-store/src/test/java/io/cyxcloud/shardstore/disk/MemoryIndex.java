@@ -21,9 +21,9 @@ final class MemoryIndex implements ShardIndex, IndexSource {
     private static final class State {
         final Map<ShardId, IndexEntry> shards = new HashMap<>();
         final Map<ShardId, LogPoint> tombstones = new HashMap<>();
-        final Set<Dead> dead = new HashSet<>();
+        final Set<DeadRecord> dead = new HashSet<>();
         final Map<Long, Long> live = new HashMap<>();
-        final Set<Long> forgotten = new HashSet<>();
+        final Set<Long> obsolete = new HashSet<>();
         final Map<String, LogPoint> marks = new HashMap<>();
 
         State copy() {
@@ -32,7 +32,7 @@ final class MemoryIndex implements ShardIndex, IndexSource {
             copy.tombstones.putAll(tombstones);
             copy.dead.addAll(dead);
             copy.live.putAll(live);
-            copy.forgotten.addAll(forgotten);
+            copy.obsolete.addAll(obsolete);
             copy.marks.putAll(marks);
             return copy;
         }
@@ -40,14 +40,14 @@ final class MemoryIndex implements ShardIndex, IndexSource {
         void apply(IndexChanges changes) {
             changes.shards.forEach((shard, entry) -> set(shards, shard, entry));
             changes.tombstones.forEach((shard, at) -> set(tombstones, shard, at));
-            dead.addAll(changes.died);
-            dead.removeAll(changes.gone);
+            dead.addAll(changes.deadAdded);
+            dead.removeAll(changes.deadRemoved);
             changes.liveBytes.forEach((segment, bytes) -> set(live, segment, bytes));
-            changes.forgotten.forEach((segment, is) -> {
-                if (is) {
-                    forgotten.add(segment);
+            changes.obsolete.forEach((segment, isObsolete) -> {
+                if (isObsolete) {
+                    obsolete.add(segment);
                 } else {
-                    forgotten.remove(segment);
+                    obsolete.remove(segment);
                 }
             });
             if (changes.checkpoint != null) {
@@ -63,38 +63,38 @@ final class MemoryIndex implements ShardIndex, IndexSource {
     /** Rejects writes, as RocksDB does after a flush has run out of space. */
     boolean outOfSpace;
 
-    private final Fuse fuse;
+    private final DiskFaultInjector faults;
     private State durable = new State();
-    private State seen = new State();
+    private State visible = new State();
     private final List<Consumer<State>> unflushed = new ArrayList<>();
 
-    MemoryIndex(Fuse fuse) {
-        this.fuse = fuse;
+    MemoryIndex(DiskFaultInjector faults) {
+        this.faults = faults;
     }
 
     void powerOn(Random random) {
         int kept = random.nextInt(unflushed.size() + 1);
         unflushed.subList(0, kept).forEach(change -> change.accept(durable));
         unflushed.clear();
-        seen = durable.copy();
+        visible = durable.copy();
     }
 
     void lose() {
         durable = new State();
-        seen = new State();
+        visible = new State();
         unflushed.clear();
     }
 
     private void change(Consumer<State> change) {
         step(() -> {
-            change.accept(seen);
+            change.accept(visible);
             unflushed.add(change);
         });
     }
 
-    private void step(Fuse.Step step) {
+    private void step(DiskFaultInjector.Step step) {
         try {
-            fuse.step(false, step);
+            faults.step(false, step);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -113,18 +113,18 @@ final class MemoryIndex implements ShardIndex, IndexSource {
 
     @Override
     public Optional<IndexEntry> find(ShardId shard) {
-        return Optional.ofNullable(seen.shards.get(shard));
+        return Optional.ofNullable(visible.shards.get(shard));
     }
 
     @Override
     public Optional<LogPoint> tombstone(ShardId shard) {
-        return Optional.ofNullable(seen.tombstones.get(shard));
+        return Optional.ofNullable(visible.tombstones.get(shard));
     }
 
     @Override
-    public Set<Long> deadIn(ShardId shard) {
+    public Set<Long> segmentsWithDeadRecords(ShardId shard) {
         Set<Long> segments = new HashSet<>();
-        for (Dead dead : seen.dead) {
+        for (DeadRecord dead : visible.dead) {
             // Comparing the chunk index first rejects most entries at a tenth of the cost.
             if (dead.shard().chunk().index() == shard.chunk().index()
                     && dead.shard().equals(shard)) {
@@ -144,36 +144,36 @@ final class MemoryIndex implements ShardIndex, IndexSource {
 
     @Override
     public Optional<LogPoint> checkpoint() {
-        return Optional.ofNullable(seen.marks.get("checkpoint"));
+        return Optional.ofNullable(visible.marks.get("checkpoint"));
     }
 
     @Override
     public Map<Long, Long> liveBytes() {
-        return Map.copyOf(seen.live);
+        return Map.copyOf(visible.live);
     }
 
     @Override
-    public Set<Long> forgotten() {
-        return Set.copyOf(seen.forgotten);
+    public Set<Long> obsoleteSegments() {
+        return Set.copyOf(visible.obsolete);
     }
 
     @Override
     public LogPoint published() {
-        return seen.marks.getOrDefault("published", LogPoint.START);
+        return visible.marks.getOrDefault("published", LogPoint.START);
     }
 
     @Override
-    public void notePublished(LogPoint upTo) {
+    public void markPublished(LogPoint upTo) {
         change(state -> state.marks.put("published", upTo));
     }
 
     @Override
     public LogPoint scrubbed() {
-        return seen.marks.getOrDefault("scrubbed", LogPoint.START);
+        return visible.marks.getOrDefault("scrubbed", LogPoint.START);
     }
 
     @Override
-    public void noteScrubbed(LogPoint upTo) {
+    public void markScrubbed(LogPoint upTo) {
         change(state -> state.marks.put("scrubbed", upTo));
     }
 
@@ -182,7 +182,7 @@ final class MemoryIndex implements ShardIndex, IndexSource {
         if (after.isPresent()) {
             throw new UnsupportedOperationException("only unordered full scans are supported");
         }
-        for (var entry : List.copyOf(seen.shards.entrySet())) {
+        for (var entry : List.copyOf(visible.shards.entrySet())) {
             var _ = visitor.test(entry.getKey(), entry.getValue());
         }
     }
@@ -193,7 +193,7 @@ final class MemoryIndex implements ShardIndex, IndexSource {
     @Override
     public void flush() {
         step(() -> {
-            durable = seen.copy();
+            durable = visible.copy();
             unflushed.clear();
         });
     }

@@ -38,7 +38,7 @@ final class RecordCodecTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 65_535, 65_536, 65_537, ShardLimits.SHARD_SIZE_BYTES_MAX})
-    void readsWhatItWrote(int sizeBytes) {
+    void roundTripsHeader(int sizeBytes) {
         RecordHeader header = shardOf(sizeBytes);
         int[] crcs = new int[ShardLimits.blockCount(sizeBytes)];
         java.util.Arrays.setAll(crcs, i -> i * 0x01234567);
@@ -58,7 +58,7 @@ final class RecordCodecTest {
     }
 
     @Test
-    void theFormatIsTheDocumentedOne() {
+    void matchesDocumentedFormat() {
         ByteBuffer bytes = encoded(shardOf(2), 0xCAFEBABE).slice();
         byte[] all = new byte[bytes.remaining()];
         bytes.get(all);
@@ -81,20 +81,20 @@ final class RecordCodecTest {
     }
 
     @Test
-    void anyFlippedBitIsNoticed() {
+    void detectsEveryFlippedBit() {
         ByteBuffer bytes = encoded(shardOf(100_000), 1, 2);
         for (int bit = 0; bit < bytes.remaining() * 8; bit++) {
             int index = bytes.position() + bit / 8;
-            byte sound = bytes.get(index);
-            bytes.put(index, (byte) (sound ^ 1 << bit % 8));
+            byte original = bytes.get(index);
+            bytes.put(index, (byte) (original ^ 1 << bit % 8));
             assertThat(RecordCodec.decode(bytes, AT)).as("bit %d", bit).isEmpty();
-            bytes.put(index, sound);
+            bytes.put(index, original);
         }
         assertThat(RecordCodec.decode(bytes, AT)).isPresent();
     }
 
     @Test
-    void aRecordCountsOnlyWhereItBelongs() {
+    void rejectsRecordAtWrongPosition() {
         ByteBuffer bytes = encoded(shardOf(0));
 
         assertThat(RecordCodec.decode(bytes, new LogPoint(8, AT.offset()))).isEmpty();
@@ -102,7 +102,7 @@ final class RecordCodecTest {
     }
 
     @Test
-    void aCutHeaderIsNone() {
+    void rejectsTruncatedHeader() {
         ByteBuffer bytes = encoded(shardOf(100_000), 1, 2);
         int end = bytes.limit();
         for (int limit = bytes.position(); limit < end; limit++) {
@@ -117,7 +117,7 @@ final class RecordCodecTest {
     }
 
     @Test
-    void refusesWrongChecksumCount() {
+    void rejectsWrongChecksumCount() {
         assertThatThrownBy(() -> encoded(shardOf(1))).isInstanceOf(IllegalArgumentException.class);
     }
 }

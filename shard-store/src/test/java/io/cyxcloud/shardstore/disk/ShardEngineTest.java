@@ -34,7 +34,7 @@ final class ShardEngineTest {
  */
     private static final int BIG = 12;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
     private final List<DurableChange> durable = Collections.synchronizedList(new ArrayList<>());
 
     @SuppressWarnings("NullAway.Init")
@@ -51,26 +51,26 @@ final class ShardEngineTest {
     }
 
     private ShardEngine open(EngineConfig config) {
-        return ShardEngine.open(folder, config, listener(durable::add), InstantSource.system());
+        return ShardEngine.open(directory, config, listener(durable::add), InstantSource.system());
     }
 
     private static EngineListener listener(Consumer<DurableChange> durable) {
         return new EngineListener() {
             @Override
-            public void durable(DurableChange change) {
+            public void onDurable(DurableChange change) {
                 durable.accept(change);
             }
 
             @Override
-            public void corrupt(ShardId shard, String detail) {}
+            public void onCorrupt(ShardId shard, String detail) {}
         };
     }
 
-    private static void stored(CompletableFuture<Void> put) {
+    private static void assertStored(CompletableFuture<Void> put) {
         assertThat(TestShards.outcome(put)).isEmpty();
     }
 
-    private static void fails(ShardFailure expected, CompletableFuture<Void> put) {
+    private static void assertFails(ShardFailure expected, CompletableFuture<Void> put) {
         assertThat(TestShards.outcome(put)).contains(expected);
     }
 
@@ -85,11 +85,11 @@ final class ShardEngineTest {
                 400 << 10,
                 1,
                 true,
-                UpkeepConfig.standard());
+                DiskMaintenanceConfig.standard());
     }
 
     @Test
-    void takesPayloadsInPartsAndReleasesThem() {
+    void acceptsAndReleasesCompositePayloads() {
         byte[] bytes = TestShards.bytes(BIG);
         CompositeByteBuf payload = ByteBufAllocator.DEFAULT.compositeBuffer();
         for (int from = 0; from < bytes.length; from += 50_000) {
@@ -98,7 +98,7 @@ final class ShardEngineTest {
                     true, ByteBufAllocator.DEFAULT.directBuffer().writeBytes(bytes, from, length));
         }
 
-        stored(engine.put(TestShards.id(BIG), payload, Blake3.hash(bytes)));
+        assertStored(engine.put(TestShards.id(BIG), payload, Blake3.hash(bytes)));
 
         assertThat(payload.refCnt()).isZero();
         assertThat(TestShards.read(engine, BIG, 0, bytes.length)).isEqualTo(bytes);
@@ -107,10 +107,10 @@ final class ShardEngineTest {
     }
 
     @Test
-    void refusesBytesThatDoNotHashToWhatIsClaimed() {
+    void rejectsHashMismatch() {
         ByteBuf payload = TestShards.payload(BIG);
 
-        fails(
+        assertFails(
                 ShardFailure.CORRUPT,
                 engine.put(TestShards.id(BIG), payload, TestShards.hash(BIG + 1)));
 
@@ -121,21 +121,21 @@ final class ShardEngineTest {
 
     @Test
     void storesTheSameBytesOnce() {
-        stored(TestShards.put(engine, BIG));
+        assertStored(TestShards.put(engine, BIG));
         long used = engine.usedBytes();
 
-        stored(TestShards.put(engine, BIG));
+        assertStored(TestShards.put(engine, BIG));
 
         assertThat(engine.usedBytes()).isEqualTo(used);
         assertThat(durable).hasSize(1);
     }
 
     @Test
-    void refusesOtherBytesUnderAnIdThatIsTaken() {
-        stored(TestShards.put(engine, BIG));
+    void rejectsDifferentContentForExistingId() {
+        assertStored(TestShards.put(engine, BIG));
 
-        fails(
-                ShardFailure.REFUSED,
+        assertFails(
+                ShardFailure.REJECTED,
                 engine.put(TestShards.id(BIG), TestShards.payload(4), TestShards.hash(4)));
 
         byte[] bytes = TestShards.bytes(BIG);
@@ -143,31 +143,31 @@ final class ShardEngineTest {
     }
 
     @Test
-    void refusesShardsAboveTheLimit() {
+    void rejectsShardsAboveTheLimit() {
         byte[] bytes = new byte[TestShards.SIZE_BYTES_MAX + 1];
         ByteBuf payload = ByteBufAllocator.DEFAULT.directBuffer().writeBytes(bytes);
 
-        fails(ShardFailure.REFUSED, engine.put(TestShards.id(0), payload, Blake3.hash(bytes)));
+        assertFails(ShardFailure.REJECTED, engine.put(TestShards.id(0), payload, Blake3.hash(bytes)));
 
         assertThat(payload.refCnt()).isZero();
     }
 
     @Test
-    void refusesRangesOutside() {
-        stored(TestShards.put(engine, 2));
+    void rejectsRangesOutside() {
+        assertStored(TestShards.put(engine, 2));
 
         for (int[] range : new int[][] {{-1, 1}, {0, 2}, {1, 1}, {2, 0}, {0, -1}, {1, 1 << 31}}) {
             assertThatThrownBy(() -> engine.read(TestShards.id(2), range[0], range[1]))
                     .isInstanceOfSatisfying(
                             ShardException.class,
-                            e -> assertThat(e.failure()).isEqualTo(ShardFailure.REFUSED));
+                            e -> assertThat(e.failure()).isEqualTo(ShardFailure.REJECTED));
         }
     }
 
     @Test
-    void aDamagedShardIsFoundAndASecondPutMendsIt() throws IOException {
-        stored(TestShards.put(engine, BIG));
-        TestFolders.flipBit(TestFolders.segment(folder, 0), 100_000, 3);
+    void detectsCorruptShardAndRepairsItOnPut() throws IOException {
+        assertStored(TestShards.put(engine, BIG));
+        TestDirectories.flipBit(TestDirectories.segment(directory, 0), 100_000, 3);
         int size = TestShards.bytes(BIG).length;
 
         assertThatThrownBy(() -> TestShards.read(engine, BIG, 0, size))
@@ -176,57 +176,57 @@ final class ShardEngineTest {
                         e -> assertThat(e.failure()).isEqualTo(ShardFailure.CORRUPT));
         assertThat(TestShards.read(engine, BIG, 0, 10)).hasSize(10); // Other blocks remain readable.
 
-        stored(TestShards.put(engine, BIG));
+        assertStored(TestShards.put(engine, BIG));
         assertThat(TestShards.read(engine, BIG, 0, size)).isEqualTo(TestShards.bytes(BIG));
     }
 
     @Test
-    void aLostSegmentIsDamageNotAnOutage() throws IOException {
+    void reportsLostSegmentAsCorrupt() throws IOException {
         for (int number = 0; number < 20; number++) {
-            stored(TestShards.put(engine, BIG + 14 * number));
+            assertStored(TestShards.put(engine, BIG + 14 * number));
         }
         engine.close();
-        Files.delete(TestFolders.segment(folder, 0));
+        Files.delete(TestDirectories.segment(directory, 0));
         open();
 
         assertThatThrownBy(() -> TestShards.read(engine, BIG, 0, 1))
                 .isInstanceOfSatisfying(
                         ShardException.class,
                         e -> assertThat(e.failure()).isEqualTo(ShardFailure.CORRUPT));
-        stored(TestShards.put(engine, BIG));
+        assertStored(TestShards.put(engine, BIG));
         assertThat(TestShards.read(engine, BIG, 0, 1)).hasSize(1);
     }
 
     @Test
-    void answersDiskFullAtCapacityAndGoesOnReading() {
+    void returnsDiskFullAtCapacityAndStillReads() {
         engine.close();
         engine = open(config(300 << 10, 4 << 20, 256));
-        stored(TestShards.put(engine, BIG));
+        assertStored(TestShards.put(engine, BIG));
 
-        fails(ShardFailure.DISK_FULL, TestShards.put(engine, BIG + 14));
+        assertFails(ShardFailure.DISK_FULL, TestShards.put(engine, BIG + 14));
 
         assertThat(TestShards.read(engine, BIG, 0, 5)).hasSize(5);
-        stored(engine.delete(TestShards.id(BIG)));
+        assertStored(engine.delete(TestShards.id(BIG)));
         assertThat(engine.usedBytes()).isLessThanOrEqualTo(engine.capacityBytes());
     }
 
     @Test
-    void aFullNodeIsNotSound() {
+    void fullDiskIsDegraded() {
         assertThat(engine.health()).isEqualTo(new EngineHealth.Healthy());
         engine.close();
         engine = open(config(206 << 10, 4 << 20, 256));
-        stored(TestShards.put(engine, BIG));
+        assertStored(TestShards.put(engine, BIG));
 
         assertThat(engine.health()).isInstanceOf(EngineHealth.Degraded.class);
     }
 
     @Test
-    void answersBusyWhenTheQueueIsFull() throws Exception {
+    void returnsBusyWhenQueueIsFull() throws Exception {
         engine.close();
         CountDownLatch release = new CountDownLatch(1);
         engine =
                 ShardEngine.open(
-                        folder,
+                        directory,
                         config(1L << 40, 4 << 20, 3),
                         listener(change -> await(release)),
                         InstantSource.system());
@@ -235,12 +235,12 @@ final class ShardEngineTest {
             taken.add(TestShards.put(engine, number));
         }
 
-        fails(ShardFailure.BUSY, TestShards.put(engine, 3));
+        assertFails(ShardFailure.BUSY, TestShards.put(engine, 3));
         assertThat(taken).noneMatch(CompletableFuture::isDone);
 
         release.countDown();
-        taken.forEach(ShardEngineTest::stored);
-        stored(TestShards.put(engine, 3));
+        taken.forEach(ShardEngineTest::assertStored);
+        assertStored(TestShards.put(engine, 3));
     }
 
     private static void await(CountDownLatch latch) {
@@ -252,12 +252,12 @@ final class ShardEngineTest {
     }
 
     @Test
-    void tellsOfDurableShardsInTheOrderOfTheLog() {
+    void notifiesListenerInLogOrder() {
         List<CompletableFuture<Void>> puts = new ArrayList<>();
         for (int number = 0; number < 60; number++) {
             puts.add(TestShards.put(engine, number));
         }
-        puts.forEach(ShardEngineTest::stored);
+        puts.forEach(ShardEngineTest::assertStored);
 
         assertThat(durable).hasSize(60);
         assertThat(durable.stream().map(DurableChange::end))
@@ -265,13 +265,13 @@ final class ShardEngineTest {
     }
 
     @Test
-    void replaysWhatWasStoredAfterTheMark() {
+    void replaysChangesAfterPublishedPosition() {
         for (int number = 0; number < 30; number++) {
-            stored(TestShards.put(engine, number));
+            assertStored(TestShards.put(engine, number));
         }
         assertThat(engine.published()).isEqualTo(LogPoint.START);
-        engine.notePublished(durable.get(9).end());
-        stored(engine.delete(TestShards.id(20)));
+        engine.markPublished(durable.get(9).end());
+        assertStored(engine.delete(TestShards.id(20)));
         engine.close();
         List<DurableChange> expected = new ArrayList<>(durable.subList(10, 31));
         expected.remove(10);
@@ -288,23 +288,23 @@ final class ShardEngineTest {
  * Simulates a crash before the sync: the file size was updated but some data was not written.
  */
     @Test
-    void aTornTailIsForgottenAndCutOff() throws IOException {
-        stored(TestShards.put(engine, 2));
-        stored(TestShards.put(engine, BIG));
-        stored(TestShards.put(engine, BIG + 14));
+    void truncatesTornTail() throws IOException {
+        assertStored(TestShards.put(engine, 2));
+        assertStored(TestShards.put(engine, BIG));
+        assertStored(TestShards.put(engine, BIG + 14));
         engine.close();
-        Path segment = TestFolders.segment(folder, 0);
-        LogPoint soundEnd = durable.get(0).end();
+        Path segment = TestDirectories.segment(directory, 0);
+        LogPoint intactEnd = durable.get(0).end();
         for (int torn = 1; torn <= 2; torn++) {
             long end = durable.get(torn).end().offset();
-            TestFolders.zero(segment, end - 70_000, 60_000);
+            TestDirectories.zero(segment, end - 70_000, 60_000);
         }
-        TestFolders.delete(folder.resolve("index"));
+        TestDirectories.delete(directory.resolve("index"));
 
         open();
 
-        assertThat(engine.openedAt()).isEqualTo(soundEnd);
-        assertThat(Files.size(segment)).isEqualTo(soundEnd.offset());
+        assertThat(engine.openedAt()).isEqualTo(intactEnd);
+        assertThat(Files.size(segment)).isEqualTo(intactEnd.offset());
         assertThat(engine.stat(TestShards.id(2))).isPresent();
         assertThat(engine.stat(TestShards.id(BIG))).isEmpty();
         List<DurableChange> replayed = new ArrayList<>();
@@ -313,21 +313,21 @@ final class ShardEngineTest {
     }
 
     @Test
-    void aFolderHasOneEngine() {
+    void aDirectoryHasOneEngine() {
         assertThatThrownBy(() -> open(TestShards.CONFIG))
-                .isInstanceOf(StorageFolderException.class)
-                .hasMessage("directory " + folder + " is in use by another storage node");
+                .isInstanceOf(StorageDirectoryException.class)
+                .hasMessage("directory " + directory + " is in use by another storage node");
         engine.close();
         open();
     }
 
     @Test
     void closedMeansUnavailable() {
-        stored(TestShards.put(engine, BIG));
+        assertStored(TestShards.put(engine, BIG));
         engine.close();
         ByteBuf payload = TestShards.payload(BIG);
 
-        fails(
+        assertFails(
                 ShardFailure.UNAVAILABLE,
                 engine.put(TestShards.id(BIG), payload, TestShards.hash(BIG)));
         assertThat(payload.refCnt()).isZero();
@@ -336,7 +336,7 @@ final class ShardEngineTest {
     }
 
     @Test
-    void closingFinishesWhatWasTakenIn() {
+    void closeFinishesAcceptedWrites() {
         List<CompletableFuture<Void>> puts = new ArrayList<>();
         for (int number = 0; number < 100; number++) {
             puts.add(TestShards.put(engine, number));
@@ -346,14 +346,14 @@ final class ShardEngineTest {
         List<Optional<ShardFailure>> outcomes = puts.stream().map(TestShards::outcome).toList();
         open();
         for (int number = 0; number < 100; number++) {
-            boolean there = engine.stat(TestShards.id(number)).isPresent();
-            assertThat(there).isEqualTo(outcomes.get(number).isEmpty());
+            boolean exists = engine.stat(TestShards.id(number)).isPresent();
+            assertThat(exists).isEqualTo(outcomes.get(number).isEmpty());
         }
     }
 
     @Test
-    void anInterruptedReaderDoesNoLastingHarm() {
-        stored(TestShards.put(engine, BIG));
+    void recoversFromInterruptedReader() {
+        assertStored(TestShards.put(engine, BIG));
         assertThat(TestShards.read(engine, BIG, 0, 1)).hasSize(1);
         Thread.currentThread().interrupt();
 

@@ -23,10 +23,10 @@ final class SimulatedFiles implements SegmentFiles {
     /**
  * The effect of a power cut on unsynced pages.
  */
-    enum Fate {
+    enum UnsyncedPages {
         LOST,
         KEPT,
-        CHANCE
+        RANDOM
     }
 
     private static final class Write {
@@ -82,7 +82,7 @@ final class SimulatedFiles implements SegmentFiles {
             sync();
         }
 
-        void powerOn(Fate fate, Random random) {
+        void powerOn(UnsyncedPages fate, Random random) {
             for (Write write : unsynced.reversed()) {
                 System.arraycopy(write.before, 0, bytes, write.offset, write.before.length);
             }
@@ -93,7 +93,7 @@ final class SimulatedFiles implements SegmentFiles {
                             switch (fate) {
                                 case LOST -> false;
                                 case KEPT -> true;
-                                case CHANCE -> random.nextBoolean();
+                                case RANDOM -> random.nextBoolean();
                             };
                     if (kept) {
                         put(write.offset + from, write.bytes, from, PAGE);
@@ -104,7 +104,7 @@ final class SimulatedFiles implements SegmentFiles {
         }
     }
 
-    final Fuse fuse;
+    final DiskFaultInjector faults;
     long freeBytes = 1L << 40;
     long reserveBytes;
     boolean reserved = true;
@@ -112,14 +112,14 @@ final class SimulatedFiles implements SegmentFiles {
     final Map<Long, IOException> unreadable = new HashMap<>();
     private final NavigableMap<Long, Content> segments = new TreeMap<>();
 
-    SimulatedFiles(Fuse fuse) {
-        this.fuse = fuse;
+    SimulatedFiles(DiskFaultInjector faults) {
+        this.faults = faults;
     }
 
     /**
  * Simulates a reboot after a power cut.
  */
-    void powerOn(Fate fate, Random random) {
+    void powerOn(UnsyncedPages fate, Random random) {
         segments.values().forEach(content -> content.powerOn(fate, random));
     }
 
@@ -160,7 +160,7 @@ final class SimulatedFiles implements SegmentFiles {
         int start = (int) from.offset();
         int end = start + (int) lengthBytes;
         if (punchesHoles) {
-            fuse.step(
+            faults.step(
                     false,
                     () -> {
                         Arrays.fill(content.bytes, start, end, (byte) 0);
@@ -182,7 +182,7 @@ final class SimulatedFiles implements SegmentFiles {
 
     @Override
     public SegmentFile create(long segment) throws IOException {
-        fuse.step(false, () -> segments.put(segment, new Content()));
+        faults.step(false, () -> segments.put(segment, new Content()));
         return open(segment);
     }
 
@@ -193,7 +193,7 @@ final class SimulatedFiles implements SegmentFiles {
 
     @Override
     public void delete(long segment) throws IOException {
-        fuse.step(false, () -> segments.remove(segment));
+        faults.step(false, () -> segments.remove(segment));
     }
 
     @Override
@@ -245,17 +245,17 @@ final class SimulatedFiles implements SegmentFiles {
             if (growth > 0 && growth > freeBytes()) {
                 throw new IOException("No space left on device");
             }
-            fuse.step(true, () -> content.write((int) offset, bytes));
+            faults.step(true, () -> content.write((int) offset, bytes));
         }
 
         @Override
         public void sync() throws IOException {
-            fuse.step(true, content::sync);
+            faults.step(true, content::sync);
         }
 
         @Override
         public void truncate(long sizeBytes) throws IOException {
-            fuse.step(false, () -> content.truncate((int) sizeBytes));
+            faults.step(false, () -> content.truncate((int) sizeBytes));
         }
 
         @Override

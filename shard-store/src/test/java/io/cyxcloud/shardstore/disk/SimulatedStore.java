@@ -37,14 +37,14 @@ final class SimulatedStore {
                     48 << 10,
                     1,
                     false,
-                    new UpkeepConfig(
+                    new DiskMaintenanceConfig(
                             30, 1, Duration.ofDays(1), 1, Duration.ofDays(1), Duration.ofDays(1)));
 
     static final int NUMBERS = 24;
 
-    final Fuse fuse = new Fuse();
-    final SimulatedFiles files = new SimulatedFiles(fuse);
-    final MemoryIndex index = new MemoryIndex(fuse);
+    final DiskFaultInjector faults = new DiskFaultInjector();
+    final SimulatedFiles files = new SimulatedFiles(faults);
+    final MemoryIndex index = new MemoryIndex(faults);
     final Set<ShardId> reportedCorrupt = new HashSet<>();
     private final ArrayDeque<PendingRecord> checked = new ArrayDeque<>();
     private final PutVerifier verifier =
@@ -52,10 +52,10 @@ final class SimulatedStore {
     private final EngineListener listener =
             new EngineListener() {
                 @Override
-                public void durable(DurableChange change) {}
+                public void onDurable(DurableChange change) {}
 
                 @Override
-                public void corrupt(ShardId shard, String detail) {
+                public void onCorrupt(ShardId shard, String detail) {
                     reportedCorrupt.add(shard);
                 }
             };
@@ -64,7 +64,7 @@ final class SimulatedStore {
     CommitLog log;
 
     @SuppressWarnings("NullAway.Init")
-    SegmentUse use;
+    SegmentUsage usage;
 
     @SuppressWarnings("NullAway.Init")
     Compactor compactor;
@@ -74,9 +74,9 @@ final class SimulatedStore {
 
     void open() throws IOException {
         Recovery.Result found = Recovery.run(files, index, CONFIG.batchBytesMax());
-        use = found.use();
+        usage = found.usage();
         log = new CommitLog(files, found, CONFIG, listener, segment -> {});
-        compactor = new Compactor(files, found, log, CONFIG.upkeep().garbagePercentMin(), listener);
+        compactor = new Compactor(files, found, log, CONFIG.maintenance().garbagePercentMin(), listener);
         scrubber = new Scrubber(files, found, log, listener);
     }
 
@@ -87,7 +87,7 @@ final class SimulatedStore {
         return BYTES.get(number);
     }
 
-    private static byte[] make(int number) {
+    private static byte[] generateBytes(int number) {
         byte[] bytes = new byte[number % 5 == 0 ? number : number * 7919 % SIZE_BYTES_MAX];
         for (int i = 0; i < bytes.length; i++) {
             bytes[i] = (byte) (number * 31 + i * 7 + (i >> 8));
@@ -142,16 +142,16 @@ final class SimulatedStore {
     /**
  * Asserts that the live byte counts used by compaction match the index.
  */
-    void checkUse() {
+    void checkUsage() {
         Map<Long, Long> live = new HashMap<>();
         index.forEach(
-                (shard, entry) -> live.merge(entry.at().segment(), entry.recordBytes(), Long::sum));
+                (shard, entry) -> live.merge(entry.position().segment(), entry.recordBytes(), Long::sum));
         for (int number = 0; number < NUMBERS; number++) {
             index.tombstone(id(number))
                     .ifPresent(
                             at -> live.merge(at.segment(), RecordCodec.recordBytes(0), Long::sum));
         }
-        use.all()
+        usage.all()
                 .forEach((segment, used) -> {
                     if (used.liveBytes() != live.getOrDefault(segment, 0L)) {
                         throw new AssertionError(
@@ -163,7 +163,7 @@ final class SimulatedStore {
     private static final List<ShardId> IDS =
             IntStream.range(0, NUMBERS).mapToObj(TestShards::id).toList();
     private static final List<byte[]> BYTES =
-            IntStream.range(0, NUMBERS).mapToObj(SimulatedStore::make).toList();
+            IntStream.range(0, NUMBERS).mapToObj(SimulatedStore::generateBytes).toList();
     private static final List<Bytes> HASHES =
             IntStream.range(0, NUMBERS).mapToObj(number -> Blake3.hash(bytes(number))).toList();
 

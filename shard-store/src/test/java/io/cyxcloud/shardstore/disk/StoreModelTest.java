@@ -39,7 +39,7 @@ final class StoreModelTest {
 
     private final Set<Integer> stored = new HashSet<>();
     // Shards whose operation failed or was interrupted by a power cut. Their state is unknown until read.
-    private final Set<Integer> open = new HashSet<>();
+    private final Set<Integer> indeterminate = new HashSet<>();
     // Shards with a flipped bit in a record. Until the next put, reads may fail but must not return wrong bytes.
     private final Set<Integer> damaged = new HashSet<>();
     private final Set<LogPoint> flipped = new HashSet<>();
@@ -53,14 +53,14 @@ final class StoreModelTest {
  * Simulated crashes log errors and leak buffers, so both kinds of report are disabled.
  */
     @BeforeAll
-    static void quiet() {
+    static void disableLoggingAndLeakDetection() {
         log().setLevel(Level.OFF);
         leaks = ResourceLeakDetector.getLevel();
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
     }
 
     @AfterAll
-    static void loud() {
+    static void restoreLoggingAndLeakDetection() {
         log().setLevel(null);
         ResourceLeakDetector.setLevel(leaks);
     }
@@ -73,7 +73,7 @@ final class StoreModelTest {
  * Each worker has its own store and model and runs a seed from start to finish.
  */
     @Test
-    void behavesAsTheModel() throws InterruptedException {
+    void matchesModel() throws InterruptedException {
         long first = Long.getLong("seed", System.nanoTime());
         int count = Long.getLong("seed") == null ? SEEDS : 1;
         long start = System.nanoTime();
@@ -85,13 +85,13 @@ final class StoreModelTest {
         for (int worker = 0; worker < Math.min(WORKERS, count); worker++) {
             Runnable work =
                     () -> {
-                        StoreModelTest story = new StoreModelTest();
+                        StoreModelTest model = new StoreModelTest();
                         try {
                             int number = next.getAndIncrement();
                             while (number < count
                                     && failure.get() == null
                                     && System.nanoTime() - start < NANOS_MAX) {
-                                story.run(first + number);
+                                model.run(first + number);
                                 done.incrementAndGet();
                                 number = next.getAndIncrement();
                             }
@@ -122,7 +122,7 @@ final class StoreModelTest {
     private void run(long seed) throws IOException {
         random = new Random(seed);
         store = new SimulatedStore();
-        List.of(stored, open, damaged).forEach(Set::clear);
+        List.of(stored, indeterminate, damaged).forEach(Set::clear);
         flipped.clear();
         history.clear();
         try {
@@ -140,37 +140,37 @@ final class StoreModelTest {
     private void step() throws IOException {
         boolean cut = random.nextInt(12) == 0;
         if (cut) {
-            store.fuse.cut(1 + random.nextInt(8), random.nextBoolean());
+            store.faults.schedulePowerCut(1 + random.nextInt(8), random.nextBoolean());
         }
         try {
-            act();
-            store.fuse.reset();
+            runRandomAction();
+            store.faults.reset();
         } catch (PowerCut e) {
-            store.fuse.reset();
+            store.faults.reset();
             powerCut();
         }
     }
 
-    private void act() throws IOException {
+    private void runRandomAction() throws IOException {
         int dice = random.nextInt(100);
         if (dice < 40) {
             commit(1 + random.nextInt(4), 70);
         } else if (dice < 55) {
             commit(1 + random.nextInt(6), 20);
         } else if (dice < 70) {
-            note("compact");
+            recordStep("compact");
             var _ =
                     store.compactor.step(
                             random.nextBoolean() ? SpacePressure.LOW : SpacePressure.NONE,
                             bytes -> random.nextInt(8) > 0);
-            store.checkUse();
+            store.checkUsage();
         } else if (dice < 74) {
-            note("scrub");
+            recordStep("scrub");
             var _ = store.scrubber.step(random.nextInt(50_000));
         } else if (dice < 78) {
             flipBit();
         } else if (dice < 81) {
-            note("lose index");
+            recordStep("lose index");
             store.index.lose();
             reopen();
         } else if (dice < 84) {
@@ -182,14 +182,14 @@ final class StoreModelTest {
         } else if (dice < 94) {
             fullDisk();
         } else if (dice < 97) {
-            store.index.notePublished(store.log.end());
+            store.index.markPublished(store.log.end());
         } else {
             checkAll();
         }
     }
 
     private void commit(int count, int putPercent) {
-        List<Runnable> answers = new ArrayList<>();
+        List<Runnable> completions = new ArrayList<>();
         List<PendingRecord> batch = new ArrayList<>();
         Set<Integer> numbers = new HashSet<>();
         for (int i = 0; i < count; i++) {
@@ -198,11 +198,11 @@ final class StoreModelTest {
                 continue;
             }
             boolean put = random.nextInt(100) < putPercent;
-            note((put ? "put " : "delete ") + number);
-            boolean wasStored = stored.contains(number) && !open.contains(number);
-            boolean wasAbsent = !stored.contains(number) && !open.contains(number);
+            recordStep((put ? "put " : "delete ") + number);
+            boolean wasStored = stored.contains(number) && !indeterminate.contains(number);
+            boolean wasAbsent = !stored.contains(number) && !indeterminate.contains(number);
             if (!(put ? wasStored : wasAbsent)) {
-                open.add(number);
+                indeterminate.add(number);
             }
             CompletableFuture<Void> done = new CompletableFuture<>();
             if (put) {
@@ -210,22 +210,22 @@ final class StoreModelTest {
             } else {
                 batch.add(store.delete(number, done));
             }
-            answers.add(() -> answered(number, put, done));
+            completions.add(() -> applyOutcome(number, put, done));
         }
         store.log.commit(batch);
-        answers.forEach(Runnable::run);
+        completions.forEach(Runnable::run);
     }
 
-    private void answered(int number, boolean put, CompletableFuture<Void> done) {
+    private void applyOutcome(int number, boolean put, CompletableFuture<Void> done) {
         assertThat(done).isDone();
         if (done.isCompletedExceptionally()) {
             ShardFailure failure = ShardException.of(done.exceptionNow()).failure();
-            note("  " + number + " " + failure);
+            recordStep("  " + number + " " + failure);
             assertThat(failure).isIn(ShardFailure.UNAVAILABLE, ShardFailure.DISK_FULL);
             resolve(number);
             return;
         }
-        open.remove(number);
+        indeterminate.remove(number);
         if (put) {
             stored.add(number);
             damaged.remove(number);
@@ -236,14 +236,14 @@ final class StoreModelTest {
     }
 
     private void failingWrite() {
-        note("failing write");
-        store.fuse.fail(1 + random.nextInt(4), "Input/output error");
+        recordStep("failing write");
+        store.faults.scheduleFailure(1 + random.nextInt(4), "Input/output error");
         commit(1 + random.nextInt(3), 60);
-        store.fuse.reset();
+        store.faults.reset();
     }
 
     private void fullDisk() throws IOException {
-        note("full disk");
+        recordStep("full disk");
         long before = store.files.freeBytes;
         long used = before - store.files.freeBytes();
         long limit = SimulatedStore.CONFIG.freeBytesMin();
@@ -258,23 +258,23 @@ final class StoreModelTest {
             for (int step = 0; step < 2; step++) { // The first step may only seal the open segment.
                 var _ = store.compactor.step(SpacePressure.FULL, bytes -> random.nextInt(8) > 0);
             }
-            store.checkUse();
+            store.checkUsage();
         } finally {
             store.files.freeBytes = before;
         }
     }
 
     private void restart() throws IOException {
-        note("restart");
+        recordStep("restart");
         store.index.flush();
         store.log.close();
         reopen();
     }
 
     private void powerCut() throws IOException {
-        SimulatedFiles.Fate[] fates = SimulatedFiles.Fate.values();
-        SimulatedFiles.Fate fate = fates[random.nextInt(fates.length)];
-        note("power cut, unsynced " + fate);
+        SimulatedFiles.UnsyncedPages[] fates = SimulatedFiles.UnsyncedPages.values();
+        SimulatedFiles.UnsyncedPages fate = fates[random.nextInt(fates.length)];
+        recordStep("power cut, unsynced " + fate);
         store.files.powerOn(fate, random);
         store.index.powerOn(random);
         reopen();
@@ -282,7 +282,7 @@ final class StoreModelTest {
 
     private void reopen() throws IOException {
         store.open();
-        Set.copyOf(open).forEach(this::resolve);
+        Set.copyOf(indeterminate).forEach(this::resolve);
         checkAll();
     }
 
@@ -290,7 +290,7 @@ final class StoreModelTest {
  * Reads an indeterminate shard and fixes its state in the model.
  */
     private void resolve(int number) {
-        if (open.remove(number) && !damaged.contains(number)) {
+        if (indeterminate.remove(number) && !damaged.contains(number)) {
             Optional<ShardFailure> failure = SimulatedStore.failure(() -> store.read(number));
             if (failure.isEmpty()) {
                 stored.add(number);
@@ -322,7 +322,7 @@ final class StoreModelTest {
         flipped.add(at);
         for (int number = 0; number < NUMBERS; number++) {
             if (SimulatedStore.id(number).equals(header.shard())) {
-                note("flip bit of a " + header.kind() + " of " + number + " at " + at);
+                recordStep("flip bit of a " + header.kind() + " of " + number + " at " + at);
                 damaged.add(number);
             }
         }
@@ -338,16 +338,16 @@ final class StoreModelTest {
         for (int number = 0; number < NUMBERS; number++) {
             check(number);
         }
-        store.checkUse();
+        store.checkUsage();
     }
 
     private void check(int number) {
-        if (open.contains(number)) {
+        if (indeterminate.contains(number)) {
             return;
         }
-        boolean sure = !damaged.contains(number);
+        boolean certain = !damaged.contains(number);
         if (store.index.find(SimulatedStore.id(number)).isEmpty()) {
-            if (sure && stored.contains(number)) {
+            if (certain && stored.contains(number)) {
                 fail("shard %d was lost", number);
             }
             return;
@@ -356,28 +356,28 @@ final class StoreModelTest {
             if (!Arrays.equals(store.read(number), SimulatedStore.bytes(number))) {
                 fail("shard %d has wrong content", number);
             }
-            if (sure && !stored.contains(number)) {
+            if (certain && !stored.contains(number)) {
                 fail("deleted shard %d reappeared", number);
             }
         } catch (ShardException e) {
-            assertThat(sure).as("shard %d: %s", number, e).isFalse();
+            assertThat(certain).as("shard %d: %s", number, e).isFalse();
             assertThat(e.failure()).isEqualTo(ShardFailure.CORRUPT);
         }
     }
 
-    private void note(String what) {
-        history.add(what);
+    private void recordStep(String description) {
+        history.add(description);
     }
 
     /**
  * Runs a fixed scenario with a power cut before and after every step, for each outcome of unsynced pages.
  */
     @Test
-    void survivesACutAtEveryStep() throws IOException {
+    void survivesPowerCutAtEveryStep() throws IOException {
         int cuts = 0;
-        for (SimulatedFiles.Fate fate : SimulatedFiles.Fate.values()) {
+        for (SimulatedFiles.UnsyncedPages fate : SimulatedFiles.UnsyncedPages.values()) {
             for (boolean after : new boolean[] {false, true}) {
-                for (int at = 1; story(at, after, fate); at++) {
+                for (int at = 1; runScenarioWithCut(at, after, fate); at++) {
                     cuts++;
                 }
             }
@@ -388,49 +388,49 @@ final class StoreModelTest {
     /**
  * Runs the scenario and returns whether the power cut occurred.
  */
-    private boolean story(int cutAt, boolean after, SimulatedFiles.Fate fate) throws IOException {
+    private boolean runScenarioWithCut(int cutAt, boolean after, SimulatedFiles.UnsyncedPages fate) throws IOException {
         random = new Random(cutAt);
         store = new SimulatedStore();
-        List.of(stored, open, damaged).forEach(Set::clear);
+        List.of(stored, indeterminate, damaged).forEach(Set::clear);
         history.clear();
-        note("cut at " + cutAt + (after ? " after " : " before ") + fate);
-        store.fuse.cut(cutAt, after);
+        recordStep("cut at " + cutAt + (after ? " after " : " before ") + fate);
+        store.faults.schedulePowerCut(cutAt, after);
         boolean cut = false;
         try {
             store.open();
-            tell();
+            runScenario();
         } catch (PowerCut e) {
             cut = true;
-            store.fuse.reset();
+            store.faults.reset();
             store.files.powerOn(fate, random);
             store.index.powerOn(random);
             reopen();
         }
-        store.fuse.reset();
-        tell();
+        store.faults.reset();
+        runScenario();
         store.index.lose();
         reopen();
         return cut;
     }
 
-    private void tell() throws IOException {
+    private void runScenario() throws IOException {
         for (int round = 0; round < 3; round++) {
             for (int i = 0; i < 6; i++) {
-                one(round * 6 + i, true);
+                applyOperation(round * 6 + i, true);
             }
             for (int i = 0; i < 5; i++) {
-                one(round * 6 + i, false);
+                applyOperation(round * 6 + i, false);
             }
-            store.index.notePublished(store.log.end());
+            store.index.markPublished(store.log.end());
             while (store.compactor.step(SpacePressure.LOW, bytes -> true)) {
-                store.checkUse();
+                store.checkUsage();
             }
         }
     }
 
-    private void one(int number, boolean put) {
+    private void applyOperation(int number, boolean put) {
         if (put != stored.contains(number)) {
-            open.add(number);
+            indeterminate.add(number);
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
         if (put) {
@@ -438,6 +438,6 @@ final class StoreModelTest {
         } else {
             store.log.commit(List.of(store.delete(number, done)));
         }
-        answered(number, put, done);
+        applyOutcome(number, put, done);
     }
 }

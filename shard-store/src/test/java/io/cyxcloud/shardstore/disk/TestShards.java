@@ -38,7 +38,7 @@ final class TestShards {
                     400 << 10,
                     2,
                     true,
-                    UpkeepConfig.standard());
+                    DiskMaintenanceConfig.standard());
 
     private TestShards() {}
 
@@ -64,7 +64,7 @@ final class TestShards {
     }
 
     static byte[] read(ShardEngine engine, int number, int offset, int lengthBytes) {
-        ByteBuf cut = engine.read(id(number), offset, lengthBytes).cut(offset, lengthBytes);
+        ByteBuf cut = engine.read(id(number), offset, lengthBytes).extractRange(offset, lengthBytes);
         byte[] bytes = new byte[cut.readableBytes()];
         cut.readBytes(bytes).release();
         return bytes;
@@ -78,8 +78,8 @@ final class TestShards {
             done.get(20, TimeUnit.SECONDS);
             return Optional.empty();
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof ShardException refused) {
-                return Optional.of(refused.failure());
+            if (e.getCause() instanceof ShardException rejected) {
+                return Optional.of(rejected.failure());
             }
             throw new AssertionError(e);
         } catch (InterruptedException | TimeoutException e) {

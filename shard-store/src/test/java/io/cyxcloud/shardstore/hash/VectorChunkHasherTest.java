@@ -29,7 +29,7 @@ class VectorChunkHasherTest {
     }
 
     @Test
-    void vectorIsScalar() {
+    void vectorDigestMatchesScalar() {
         for (int length : LENGTHS) {
             compare(length);
         }
@@ -40,25 +40,25 @@ class VectorChunkHasherTest {
     }
 
     @Test
-    void equalInputsTogetherAreEachAlone() {
+    void batchDigestsMatchIndividualDigests() {
         for (int length : LENGTHS) {
-            compareTogether(length, 1 + random.nextInt(20));
+            compareBatch(length, 1 + random.nextInt(20));
         }
         for (int round = 0; round < 30; round++) {
-            compareTogether(random.nextInt(1 << random.nextInt(17)), 1 + random.nextInt(70));
+            compareBatch(random.nextInt(1 << random.nextInt(17)), 1 + random.nextInt(70));
         }
-        compareTogether((1 << 20) + random.nextInt(2), 2);
+        compareBatch((1 << 20) + random.nextInt(2), 2);
         assertThat(Blake3.hashAll(List.of())).isEmpty();
         MemorySegment[] uneven = {segment(5), segment(6)};
         assertThatThrownBy(() -> Blake3.hashAll(List.of(uneven)))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
-    private void compareTogether(int length, int count) {
+    private void compareBatch(int length, int count) {
         List<MemorySegment> inputs = Stream.generate(() -> segment(length)).limit(count).toList();
         List<Bytes> alone = inputs.stream().map(this::scalarHash).toList();
         for (ChunkHasher hasher : List.of(new VectorChunkHasher(), new ScalarChunkHasher())) {
-            EqualInputs together = new EqualInputs(inputs, hasher);
+            Blake3Batch together = new Blake3Batch(inputs, hasher);
             for (long known = 0; known < length; known += 1 + random.nextInt(100_000)) {
                 together.advance(known);
             }
@@ -81,11 +81,11 @@ class VectorChunkHasherTest {
         byte[] content = new byte[length + random.nextInt(65)];
         random.nextBytes(content);
         MemorySegment heap = MemorySegment.ofArray(content);
-        MemorySegment whole =
+        MemorySegment backing =
                 random.nextBoolean()
                         ? heap
                         : Arena.ofAuto().allocate(content.length + 1, 1).copyFrom(heap);
-        return whole.asSlice(content.length - length, length);
+        return backing.asSlice(content.length - length, length);
     }
 
     private void compare(int length) {

@@ -11,7 +11,7 @@ import io.cyxcloud.events.chunk.ShardEvent.ShardRetired;
 import io.cyxcloud.events.chunk.ShardEvent.ShardStored;
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.query.HeldShard;
-import io.cyxcloud.events.query.MetadataAnswer.HeldShardsAnswer;
+import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
 import io.cyxcloud.events.state.ShardState;
 import io.cyxcloud.events.topic.RecordKeys;
 import io.cyxcloud.events.value.Bytes;
@@ -19,7 +19,7 @@ import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
-import io.cyxcloud.shardstore.kafka.ShardFacts;
+import io.cyxcloud.shardstore.kafka.ShardEventSink;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.ShardFailure;
 import io.cyxcloud.shardstore.protocol.ShardPage;
@@ -57,7 +57,7 @@ class ReconcileModelTest {
  * Simulates the node, its event log and the metadata fold.
  */
     private static final class World
-            implements LocalShards, KnownShards.Source, ShardFacts, Pauses {
+            implements LocalShards, MetadataInventory.Source, ShardEventSink, ReconcileSleeper {
         final Random random;
         final List<ShardId> ids = new ArrayList<>();
         final TreeMap<ShardId, ShardStat> disk = new TreeMap<>(ShardRange.ORDER);
@@ -65,9 +65,9 @@ class ReconcileModelTest {
         final TreeMap<ShardId, ShardState> rows = new TreeMap<>(ShardRange.ORDER);
         final Set<StreamId> released = new HashSet<>();
         final Queue<ShardEvent> unpublished = new ArrayDeque<>();
-        final Set<ShardId> told = new HashSet<>();
-        final List<ShardEvent> tellings = new ArrayList<>();
-        boolean lively = true;
+        final Set<ShardId> reported = new HashSet<>();
+        final List<ShardEvent> reportedEvents = new ArrayList<>();
+        boolean concurrentChanges = true;
 
         World(Random random, int streams) {
             this.random = random;
@@ -84,11 +84,11 @@ class ReconcileModelTest {
                 if (random.nextInt(10) > 2) {
                     disk.put(id, STAT);
                 }
-                int word = random.nextInt(10);
-                if (word < 7) {
+                int roll = random.nextInt(10);
+                if (roll < 7) {
                     rows.put(id, ShardState.STORED);
-                } else if (word < 9) {
-                    rows.put(id, word == 7 ? ShardState.GONE : ShardState.NOT_SEEN);
+                } else if (roll < 9) {
+                    rows.put(id, roll == 7 ? ShardState.GONE : ShardState.NOT_SEEN);
                 }
                 if (rows.get(id) == ShardState.GONE && random.nextBoolean()) {
                     corrupt.add(id);
@@ -96,8 +96,8 @@ class ReconcileModelTest {
             }
         }
 
-        private void live() {
-            if (!lively) {
+        private void simulateActivity() {
+            if (!concurrentChanges) {
                 return;
             }
             ShardId id = ids.get(random.nextInt(ids.size()));
@@ -135,7 +135,7 @@ class ReconcileModelTest {
 
         @Override
         public ShardPage list(ShardRange range, int countMax) {
-            live();
+            simulateActivity();
             List<ShardPage.Entry> page = new ArrayList<>();
             int count = 1 + random.nextInt(5);
             for (var entry : disk.entrySet()) {
@@ -151,15 +151,15 @@ class ReconcileModelTest {
 
         @Override
         public Optional<ShardStat> stat(ShardId shard) {
-            live();
+            simulateActivity();
             Optional<ShardStat> found = Optional.ofNullable(disk.get(shard));
-            live();
+            simulateActivity();
             return found;
         }
 
         @Override
         public ShardStat verify(ShardId shard) {
-            live();
+            simulateActivity();
             if (corrupt.contains(shard)) {
                 throw new ShardException(ShardFailure.CORRUPT, "flipped");
             }
@@ -172,8 +172,8 @@ class ReconcileModelTest {
         }
 
         @Override
-        public HeldShardsAnswer held(int partition, @Nullable ChunkId from, int chunksMax) {
-            live();
+        public HeldShardsResponse held(int partition, @Nullable ChunkId from, int chunksMax) {
+            simulateActivity();
             List<HeldShard> page = new ArrayList<>();
             int chunks = Math.min(chunksMax, 1 + random.nextInt(3));
             @Nullable ChunkId last = null;
@@ -189,24 +189,24 @@ class ReconcileModelTest {
                     continue;
                 }
                 if (!chunk.equals(last) && chunks-- == 0) {
-                    return new HeldShardsAnswer(page, chunk);
+                    return new HeldShardsResponse(page, chunk);
                 }
                 last = chunk;
                 page.add(
                         new HeldShard(
                                 row.getKey(), row.getValue(), released.contains(stream), SIZE));
             }
-            live();
-            return new HeldShardsAnswer(page, null);
+            simulateActivity();
+            return new HeldShardsResponse(page, null);
         }
 
         @Override
         public CompletableFuture<?> publish(ShardEvent event) {
-            live();
+            simulateActivity();
             fold(event);
-            told.add(event.shard());
-            tellings.add(event);
-            live();
+            reported.add(event.shard());
+            reportedEvents.add(event);
+            simulateActivity();
             return CompletableFuture.completedFuture(null);
         }
 
@@ -217,14 +217,14 @@ class ReconcileModelTest {
 
         @Override
         public void await(Duration pause) {
-            live();
+            simulateActivity();
         }
 
         ReconcileRound.Outcome round() {
             return new ReconcileRound(
                             NODE,
                             this,
-                            new KnownShards(this),
+                            new MetadataInventory(this),
                             this,
                             InstantSource.system(),
                             LIMITS,
@@ -235,8 +235,8 @@ class ReconcileModelTest {
         /**
  * Stops concurrent changes and lets the publisher catch up.
  */
-        void calmDown() {
-            lively = false;
+        void quiesce() {
+            concurrentChanges = false;
             while (!unpublished.isEmpty()) {
                 publishOne();
             }
@@ -254,16 +254,16 @@ class ReconcileModelTest {
     }
 
     @Test
-    void theLastWordIsTheDisks() {
+    void lastEventMatchesDisk() {
         long seed = Long.getLong("seed", System.nanoTime());
         System.out.println("ReconcileModelTest -Dseed=" + seed);
         for (int i = 0; i < 300; i++) {
             World world = new World(new Random(seed + i), 12);
             world.round();
-            world.calmDown();
-            world.assertAgreed(world.told, "reported shards, seed " + (seed + i));
+            world.quiesce();
+            world.assertAgreed(world.reported, "reported shards, seed " + (seed + i));
 
-            world.told.clear();
+            world.reported.clear();
             world.round();
             world.assertAgreed(Set.copyOf(world.ids), "after a quiet round, seed " + (seed + i));
 
@@ -274,58 +274,58 @@ class ReconcileModelTest {
     }
 
     @Test
-    void whatIsCorruptIsNotToldStored() {
+    void doesNotPublishCorruptShardsAsStored() {
         World world = new World(new Random(1), 20);
-        world.lively = false;
+        world.concurrentChanges = false;
         world.round();
         assertThat(world.corrupt).isNotEmpty();
-        assertThat(world.tellings)
+        assertThat(world.reportedEvents)
                 .filteredOn(ShardStored.class::isInstance)
                 .extracting(ShardEvent::shard)
                 .doesNotContainAnyElementsOf(world.corrupt);
     }
 
     @Test
-    void toAForeignLogNothingIsTold() {
+    void publishesNothingToForeignLog() {
         for (int streams : new int[] {1, 400}) {
-            World world = calm(streams);
+            World world = quietWorld(streams);
             world.disk.put(world.ids.getFirst(), STAT);
             world.rows.clear();
             assertForeign(world);
-            assertThat(world.tellings).as("%d streams", streams).isEmpty();
+            assertThat(world.reportedEvents).as("%d streams", streams).isEmpty();
         }
     }
 
     @Test
-    void toALogThatKnowsLessThanHalfNoStrangerIsTold() {
-        for (int onDisk : new int[] {2 * ReconcileRound.STRANGERS_MIN - 1, 1_500}) {
-            World world = calm(400);
-            Set<ShardId> strangers = strangers(world, onDisk, onDisk / 2 + 1);
+    void withholdsUnknownShardsWhenMostAreUnknown() {
+        for (int onDisk : new int[] {2 * ReconcileRound.UNKNOWN_COUNT_MIN - 1, 1_500}) {
+            World world = quietWorld(400);
+            Set<ShardId> unknown = populateWithUnknownShards(world, onDisk, onDisk / 2 + 1);
             ShardId lost = world.ids.getLast();
             world.rows.put(lost, ShardState.STORED);
             assertForeign(world);
-            assertThat(world.told).as("missing shards are still reported").containsExactly(lost);
-            assertThat(world.rows.keySet()).doesNotContainAnyElementsOf(strangers);
+            assertThat(world.reported).as("missing shards are still reported").containsExactly(lost);
+            assertThat(world.rows.keySet()).doesNotContainAnyElementsOf(unknown);
         }
     }
 
     @Test
-    void strangersAmongKnownShardsAreTold() {
-        World few = calm(10);
-        Set<ShardId> one = strangers(few, 2, 1);
+    void publishesUnknownShardsWhenMostAreKnown() {
+        World few = quietWorld(10);
+        Set<ShardId> one = populateWithUnknownShards(few, 2, 1);
         few.round();
-        assertThat(few.told).isEqualTo(one);
+        assertThat(few.reported).isEqualTo(one);
 
-        World many = calm(400);
-        Set<ShardId> strays = strangers(many, 1_500, 700);
+        World many = quietWorld(400);
+        Set<ShardId> strays = populateWithUnknownShards(many, 1_500, 700);
         many.round();
-        assertThat(many.told).isEqualTo(strays);
+        assertThat(many.reported).isEqualTo(strays);
         assertThat(many.round().differing()).isZero();
     }
 
-    private static World calm(int streams) {
+    private static World quietWorld(int streams) {
         World world = new World(new Random(1), streams);
-        world.lively = false;
+        world.concurrentChanges = false;
         world.released.clear();
         world.corrupt.clear();
         return world;
@@ -334,18 +334,18 @@ class ReconcileModelTest {
     /**
  * Resets the world to {@code onDisk} shards, of which {@code count} are unknown to the metadata, and returns the unknown ones.
  */
-    private static Set<ShardId> strangers(World world, int onDisk, int count) {
+    private static Set<ShardId> populateWithUnknownShards(World world, int onDisk, int count) {
         world.disk.clear();
         world.rows.clear();
         List<ShardId> ids = world.ids.stream().distinct().limit(onDisk).toList();
-        Set<ShardId> strangers = new HashSet<>(ids.subList(0, count));
+        Set<ShardId> unknown = new HashSet<>(ids.subList(0, count));
         for (ShardId id : ids) {
             world.disk.put(id, STAT);
-            if (!strangers.contains(id)) {
+            if (!unknown.contains(id)) {
                 world.rows.put(id, ShardState.STORED);
             }
         }
-        return strangers;
+        return unknown;
     }
 
     private static void assertForeign(World world) {

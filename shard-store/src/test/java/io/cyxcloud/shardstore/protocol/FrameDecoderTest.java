@@ -76,7 +76,7 @@ class FrameDecoderTest {
                     .toList();
 
     @Test
-    void everyFrameSurvivesAnyCut() {
+    void decodesEveryFrameSplitAtAnyByte() {
         for (Frame frame : FRAMES) {
             ByteBuf wire = FrameFormat.encode(UnpooledByteBufAllocator.DEFAULT, frame);
             for (int cut = 0; cut <= wire.readableBytes(); cut++) {
@@ -89,7 +89,7 @@ class FrameDecoderTest {
     }
 
     @Test
-    void dataPassesOnPieceByPiece() {
+    void forwardsDataIncrementally() {
         ByteBuf body = Unpooled.wrappedBuffer(new byte[1000]);
         ByteBuf wire =
                 FrameFormat.encode(UnpooledByteBufAllocator.DEFAULT, new Frame.Data(9, body));
@@ -137,7 +137,7 @@ class FrameDecoderTest {
     }
 
     @Test
-    void longMessageIsCutAtACharacter() {
+    void truncatesLongMessageAtCharacterBoundary() {
         var failed = new Frame.Failed(1, ShardFailure.BUSY, 0, "ä".repeat(1_000));
         ByteBuf wire = FrameFormat.encode(UnpooledByteBufAllocator.DEFAULT, failed);
         assertThat(read(wire))
@@ -148,15 +148,15 @@ class FrameDecoderTest {
     }
 
     @Test
-    void versionsAgreeOnTheNewestBothSpeak() {
+    void negotiatesNewestCommonVersion() {
         Frame.Hello now = Frame.Hello.of(10, 10);
-        assertThat(now.agree(Frame.Hello.of(1, 10, 10))).isEqualTo(1);
-        assertThat(Frame.Hello.of(1, 10, 10).agree(now)).isEqualTo(1);
-        assertThat(now.agree(now)).isEqualTo(Frame.Hello.VERSION_NOW);
-        assertThat(now.agree(new Frame.Hello(9, 2, 1024, 1, 1))).isEqualTo(Frame.Hello.VERSION_NOW);
+        assertThat(now.negotiate(Frame.Hello.of(1, 10, 10))).isEqualTo(1);
+        assertThat(Frame.Hello.of(1, 10, 10).negotiate(now)).isEqualTo(1);
+        assertThat(now.negotiate(now)).isEqualTo(Frame.Hello.VERSION_CURRENT);
+        assertThat(now.negotiate(new Frame.Hello(9, 2, 1024, 1, 1))).isEqualTo(Frame.Hello.VERSION_CURRENT);
         // The first builds did not send an oldest version.
-        assertThat(now.agree(new Frame.Hello(1, 0, 1024, 1, 1))).isEqualTo(1);
-        assertThatThrownBy(() -> now.agree(new Frame.Hello(9, 8, 1024, 1, 1)))
+        assertThat(now.negotiate(new Frame.Hello(1, 0, 1024, 1, 1))).isEqualTo(1);
+        assertThatThrownBy(() -> now.negotiate(new Frame.Hello(9, 8, 1024, 1, 1)))
                 .isInstanceOf(ShardException.class)
                 .hasMessageContaining("8 to 9");
     }
@@ -165,7 +165,7 @@ class FrameDecoderTest {
  * Fuzzes the decoder with random bytes and with mutated or truncated frames, checking for exceptions and buffer leaks. A case takes about a microsecond because one input buffer is reused and the decoder is called without a channel.
  */
     @Test
-    void survivesNoise() throws Exception {
+    void survivesFuzzing() throws Exception {
         long seed = Long.getLong("seed", System.nanoTime());
         int cases = Integer.getInteger("cases", 3_000_000);
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
@@ -176,9 +176,9 @@ class FrameDecoderTest {
         int[] seen = new int[2]; // well-formed, malformed
         int done = 0;
         for (; done < cases && (done % 1024 != 0 || System.nanoTime() < deadline); done++) {
-            noise(random, wire);
-            boolean over = decodeAll(decoder, wire, frames, seen);
-            if (over || random.nextInt(4) == 0) {
+            appendFuzzCase(random, wire);
+            boolean fatal = decodeAll(decoder, wire, frames, seen);
+            if (fatal || random.nextInt(4) == 0) {
                 decoder = new FrameDecoder();
                 wire.clear();
             } else {
@@ -202,7 +202,7 @@ class FrameDecoderTest {
     /**
  * Appends one fuzz case to the buffer.
  */
-    private static void noise(SplittableRandom random, ByteBuf wire) {
+    private static void appendFuzzCase(SplittableRandom random, ByteBuf wire) {
         if (random.nextInt(4) == 0) {
             for (int words = random.nextInt(25); words > 0; words--) {
                 wire.writeLong(random.nextLong());
@@ -225,7 +225,7 @@ class FrameDecoderTest {
  */
     private static boolean decodeAll(
             FrameDecoder decoder, ByteBuf wire, List<Object> frames, int[] seen) {
-        boolean over = false;
+        boolean fatal = false;
         int before = -1;
         while (wire.isReadable() && (before != wire.readerIndex() || !frames.isEmpty())) {
             before = wire.readerIndex();
@@ -233,7 +233,7 @@ class FrameDecoderTest {
             decoder.read(wire, frames);
             for (Object frame : frames) {
                 if (frame instanceof Frame.Malformed malformed) {
-                    over |= malformed.requestId() == 0;
+                    fatal |= malformed.requestId() == 0;
                     seen[1]++;
                 } else {
                     seen[0]++;
@@ -244,7 +244,7 @@ class FrameDecoderTest {
             }
         }
         frames.clear();
-        return over;
+        return fatal;
     }
 
     private static List<Frame> read(ByteBuf... pieces) {
@@ -263,9 +263,9 @@ class FrameDecoderTest {
  */
     private static boolean drain(
             EmbeddedChannel channel, @org.jspecify.annotations.Nullable List<Frame> into) {
-        boolean over = false;
+        boolean fatal = false;
         for (Frame f = channel.readInbound(); f != null; f = channel.readInbound()) {
-            over |= f instanceof Frame.Malformed m && m.requestId() == 0;
+            fatal |= f instanceof Frame.Malformed m && m.requestId() == 0;
             if (f instanceof Frame.Data data) {
                 data.bytes().release();
             }
@@ -273,6 +273,6 @@ class FrameDecoderTest {
                 into.add(f);
             }
         }
-        return over;
+        return fatal;
     }
 }

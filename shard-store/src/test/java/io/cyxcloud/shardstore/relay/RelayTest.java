@@ -23,7 +23,7 @@ import io.cyxcloud.shardstore.protocol.PeerCredentials;
 import io.cyxcloud.shardstore.protocol.ServerName;
 import io.cyxcloud.shardstore.protocol.ShardException;
 import io.cyxcloud.shardstore.protocol.TestAuthority;
-import io.cyxcloud.shardstore.server.MemoryShards;
+import io.cyxcloud.shardstore.server.InMemoryShardHandler;
 import io.cyxcloud.shardstore.server.ServerLimits;
 import io.cyxcloud.shardstore.server.ShardServer;
 import io.netty.bootstrap.Bootstrap;
@@ -60,15 +60,15 @@ import org.junit.jupiter.api.io.TempDir;
 class RelayTest {
     private static final NodeId NODE = new NodeId("n1");
     private static final int MEBIBYTE = 1 << 20;
-    private static final int SILENCE_MS = 3_000;
+    private static final int KEEPALIVE_TIMEOUT_MS = 3_000;
     private static final ServerLimits SERVER =
             new ServerLimits(64, 64, 64, 256 << 20, 256 << 20, 5_000, 2_000, 60_000, 50);
     private static final RelayLimits LIMITS =
-            new RelayLimits(64, 32, 40, 3_000, 60_000, 2_000, SILENCE_MS);
+            new RelayLimits(64, 32, 40, 3_000, 60_000, 2_000, KEEPALIVE_TIMEOUT_MS);
 
     @TempDir private Path directory;
     private final List<AutoCloseable> open = new ArrayList<>();
-    private final MemoryShards shards = new MemoryShards(ForkJoinPool.commonPool());
+    private final InMemoryShardHandler shards = new InMemoryShardHandler(ForkJoinPool.commonPool());
     private final NetThreads threads = new NetThreads(2, "test-net");
     private TestAuthority authority;
     private TlsFiles gatewayTls;
@@ -91,9 +91,9 @@ class RelayTest {
 
     @Test
     void shardsPassBothWaysUnchanged() throws Exception {
-        NodeEndpoint at = freeEndpoint();
-        Relay relay = relay(at, threads);
-        RelayedEndpoint node = node(NODE, authority.issue("node", "n1"), at);
+        NodeEndpoint endpoint = freeEndpoint();
+        Relay relay = relay(endpoint, threads);
+        RelayedEndpoint node = node(NODE, authority.issue("node", "n1"), endpoint);
         await().until(() -> node.current().isPresent());
 
         long seed = Long.getLong("seed", System.nanoTime());
@@ -104,11 +104,11 @@ class RelayTest {
             byte[] bytes = new byte[1 + random.nextInt(3 * MEBIBYTE)];
             random.nextBytes(bytes);
             written.add(bytes);
-            puts.add(put(at, i, bytes));
+            puts.add(put(endpoint, i, bytes));
         }
         for (int i = 0; i < written.size(); i++) {
             puts.get(i).get(20, TimeUnit.SECONDS);
-            assertThat(get(at, i, written.get(i).length))
+            assertThat(get(endpoint, i, written.get(i).length))
                     .as("seed %d, shard %d", seed, i)
                     .isEqualTo(written.get(i));
         }
@@ -118,17 +118,17 @@ class RelayTest {
         assertThat(relay.stats().bytesFromNodes()).isGreaterThan(bytes);
 
         // A request for an unregistered node fails immediately.
-        assertThatThrownBy(() -> client.ping(new NodeId("n2"), at).get(5, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> client.ping(new NodeId("n2"), endpoint).get(5, TimeUnit.SECONDS))
                 .cause()
                 .isInstanceOf(ShardException.class);
-        assertThat(relay.stats().refused(RelayRefusal.UNKNOWN)).isEqualTo(1);
+        assertThat(relay.stats().rejected(RelayRejection.UNKNOWN)).isEqualTo(1);
     }
 
     @Test
-    void whoDoesNotReadHoldsUpItselfAlone() throws Exception {
-        NodeEndpoint at = freeEndpoint();
-        Relay relay = relay(at, threads);
-        RelayedEndpoint node = node(NODE, authority.issue("node", "n1"), at);
+    void slowReaderStallsOnlyItself() throws Exception {
+        NodeEndpoint endpoint = freeEndpoint();
+        Relay relay = relay(endpoint, threads);
+        RelayedEndpoint node = node(NODE, authority.issue("node", "n1"), endpoint);
         await().until(() -> node.current().isPresent());
         shards.shards.put(shard(0), new byte[8 * MEBIBYTE]);
 
@@ -150,7 +150,7 @@ class RelayTest {
                                                 .addLast(new FrameEncoder());
                                     }
                                 })
-                        .connect(at.host(), at.port())
+                        .connect(endpoint.host(), endpoint.port())
                         .sync()
                         .channel();
         slow.writeAndFlush(Frame.Hello.of(8, 64 << 20)).sync();
@@ -161,7 +161,7 @@ class RelayTest {
             slow.writeAndFlush(new Frame.Get(i, shard(0), 0, 8 * MEBIBYTE)).sync();
         }
 
-        assertThat(get(at, 0, MEBIBYTE)).as("meanwhile").hasSize(MEBIBYTE);
+        assertThat(get(endpoint, 0, MEBIBYTE)).as("meanwhile").hasSize(MEBIBYTE);
         await().until(() -> relay.stats().connectionCount() == 1);
         assertThat(relay.stats().bytesFromNodes())
                 .as("only the kernel buffers fill, not the full requested size")
@@ -170,7 +170,7 @@ class RelayTest {
     }
 
     @Test
-    void whenARelayDiesTheNodeIsReachedAtTheNext() throws Exception {
+    void failsOverWhenRelayDies() throws Exception {
         NodeEndpoint first = freeEndpoint();
         NodeEndpoint second = freeEndpoint();
         Relay dying = relay(first, threads);
@@ -178,12 +178,12 @@ class RelayTest {
         RelayedEndpoint node = node(NODE, authority.issue("node", "n1"), first, second);
         await().until(() -> node.current().equals(Optional.of(first)));
         shards.gate = new CompletableFuture<>();
-        CompletableFuture<Void> underWay = put(first, 1, new byte[MEBIBYTE]);
+        CompletableFuture<Void> inFlight = put(first, 1, new byte[MEBIBYTE]);
         await().until(() -> dying.stats().bytesToNodes() > MEBIBYTE);
 
         dying.close();
 
-        assertThatThrownBy(() -> underWay.get(5, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> inFlight.get(5, TimeUnit.SECONDS))
                 .cause()
                 .isInstanceOf(ShardException.class);
         shards.gate.complete(null);
@@ -193,7 +193,7 @@ class RelayTest {
     }
 
     @Test
-    void aRelayThatHangsIsLeft() throws Exception {
+    void failsOverWhenRelayHangs() throws Exception {
         NodeEndpoint first = freeEndpoint();
         NodeEndpoint second = freeEndpoint();
         NetThreads hanging = new NetThreads(1, "test-hanging");
@@ -220,36 +220,36 @@ class RelayTest {
     }
 
     @Test
-    void onlyNodesAreReachedAndOnlyUnderTheirOwnNames() throws Exception {
-        NodeEndpoint at = freeEndpoint();
-        Relay relay = relay(at, threads);
-        RelayedEndpoint gateway = node(NODE, gatewayTls, authority.issue("node", "n1"), at);
-        await().until(() -> relay.stats().refused(RelayRefusal.UNTRUSTED) > 0);
+    void registersOnlyNodesUnderTheirOwnNames() throws Exception {
+        NodeEndpoint endpoint = freeEndpoint();
+        Relay relay = relay(endpoint, threads);
+        RelayedEndpoint gateway = node(NODE, gatewayTls, authority.issue("node", "n1"), endpoint);
+        await().until(() -> relay.stats().rejected(RelayRejection.UNTRUSTED) > 0);
         TestAuthority other = new TestAuthority(Files.createDirectory(directory.resolve("other")));
-        TlsFiles strange = other.issue("node", "n1");
-        long before = relay.stats().refused(RelayRefusal.UNTRUSTED);
+        TlsFiles untrustedTls = other.issue("node", "n1");
+        long before = relay.stats().rejected(RelayRejection.UNTRUSTED);
         gateway.close();
-        RelayedEndpoint stranger = node(NODE, strange, authority.issue("node", "n1"), at);
-        await().until(() -> relay.stats().refused(RelayRefusal.UNTRUSTED) > before);
+        RelayedEndpoint untrusted = node(NODE, untrustedTls, authority.issue("node", "n1"), endpoint);
+        await().until(() -> relay.stats().rejected(RelayRejection.UNTRUSTED) > before);
         assertThat(relay.stats().nodeCount()).isZero();
-        assertThat(stranger.current()).isEmpty();
+        assertThat(untrusted.current()).isEmpty();
 
         // A relay needs a relay certificate.
-        assertThatThrownBy(() -> new Relay(at, LIMITS, gatewayTls, threads))
+        assertThatThrownBy(() -> new Relay(endpoint, LIMITS, gatewayTls, threads))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("cyx://gateway/g1");
 
         TlsFiles secondTls = authority.issue("node", "n2");
-        RelayedEndpoint second = node(new NodeId("n2"), secondTls, at);
+        RelayedEndpoint second = node(new NodeId("n2"), secondTls, endpoint);
         await().until(() -> second.current().isPresent());
-        client.ping(new NodeId("n2"), at).get(10, TimeUnit.SECONDS);
-        assertThatThrownBy(() -> client.ping(NODE, at).get(10, TimeUnit.SECONDS))
+        client.ping(new NodeId("n2"), endpoint).get(10, TimeUnit.SECONDS);
+        assertThatThrownBy(() -> client.ping(NODE, endpoint).get(10, TimeUnit.SECONDS))
                 .cause()
                 .isInstanceOf(ShardException.class);
 
         // The relay forwards any client, and the node authenticates it.
         ShardClient foreign = client(other.issue("gateway", "g1"));
-        assertThatThrownBy(() -> foreign.ping(new NodeId("n2"), at).get(10, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> foreign.ping(new NodeId("n2"), endpoint).get(10, TimeUnit.SECONDS))
                 .cause()
                 .isInstanceOf(ShardException.class);
 
@@ -258,16 +258,16 @@ class RelayTest {
     }
 
     @Test
-    void aFloodKeepsNobodyOut() throws Exception {
-        NodeEndpoint at = freeEndpoint();
-        Relay relay = relay(at, threads);
-        RelayedEndpoint node = node(NODE, authority.issue("node", "n1"), at);
+    void servesClientsDuringConnectionFlood() throws Exception {
+        NodeEndpoint endpoint = freeEndpoint();
+        Relay relay = relay(endpoint, threads);
+        RelayedEndpoint node = node(NODE, authority.issue("node", "n1"), endpoint);
         await().until(() -> node.current().isPresent());
-        client.ping(NODE, at).get(10, TimeUnit.SECONDS);
+        client.ping(NODE, endpoint).get(10, TimeUnit.SECONDS);
         List<Socket> flood = new ArrayList<>();
         try {
-            for (int i = 0; i < 10 * LIMITS.newcomersMax(); i++) {
-                Socket socket = new Socket(at.host(), at.port());
+            for (int i = 0; i < 10 * LIMITS.pendingHandshakesMax(); i++) {
+                Socket socket = new Socket(endpoint.host(), endpoint.port());
                 flood.add(socket);
                 if (i % 3 == 1) {
                     socket.getOutputStream().write("CYXR, or so it says".getBytes(UTF_8));
@@ -275,16 +275,16 @@ class RelayTest {
                     socket.getOutputStream().write(new byte[] {22, 3, 1, 2, 0, 1});
                 }
                 if (i % 100 == 99) {
-                    client(gatewayTls).ping(NODE, at).get(10, TimeUnit.SECONDS);
+                    client(gatewayTls).ping(NODE, endpoint).get(10, TimeUnit.SECONDS);
                 }
             }
-            client.ping(NODE, at).get(10, TimeUnit.SECONDS);
-            assertThat(relay.stats().refused(RelayRefusal.CROWDED_OUT)).isPositive();
+            client.ping(NODE, endpoint).get(10, TimeUnit.SECONDS);
+            assertThat(relay.stats().rejected(RelayRejection.CROWDED_OUT)).isPositive();
             await().until(() ->
-                    relay.stats().refused(RelayRefusal.CROWDED_OUT)
-                                    + relay.stats().refused(RelayRefusal.LATE)
+                    relay.stats().rejected(RelayRejection.CROWDED_OUT)
+                                    + relay.stats().rejected(RelayRejection.LATE)
                             >= flood.size());
-            assertThat(node.current()).contains(at);
+            assertThat(node.current()).contains(endpoint);
         } finally {
             for (Socket socket : flood) {
                 socket.close();
@@ -292,8 +292,8 @@ class RelayTest {
         }
     }
 
-    private Relay relay(NodeEndpoint at, NetThreads loops) throws IOException {
-        Relay relay = new Relay(at, LIMITS, authority.issue("relay", "r1"), loops);
+    private Relay relay(NodeEndpoint endpoint, NetThreads loops) throws IOException {
+        Relay relay = new Relay(endpoint, LIMITS, authority.issue("relay", "r1"), loops);
         open.add(relay);
         relay.start();
         return relay;
@@ -306,17 +306,17 @@ class RelayTest {
 
     /**
  * Starts a node that does not listen.
- * @param shown credentials presented to relays
- * @param served credentials presented to clients
+ * @param relayTls credentials presented to relays
+ * @param serverTls credentials presented to clients
  */
-    private RelayedEndpoint node(NodeId id, TlsFiles shown, TlsFiles served, NodeEndpoint... relays)
+    private RelayedEndpoint node(NodeId id, TlsFiles relayTls, TlsFiles serverTls, NodeEndpoint... relays)
             throws IOException {
         ShardServer server =
                 new ShardServer(
-                        id, new NodeEndpoint("127.0.0.1", 1), shards, SERVER, served, threads);
+                        id, new NodeEndpoint("127.0.0.1", 1), shards, SERVER, serverTls, threads);
         open.add(server);
         RelayedEndpoint node =
-                new RelayedEndpoint(id, List.of(relays), server, shown, threads, SILENCE_MS);
+                new RelayedEndpoint(id, List.of(relays), server, relayTls, threads, KEEPALIVE_TIMEOUT_MS);
         open.add(node);
         node.start();
         return node;
@@ -333,13 +333,13 @@ class RelayTest {
         return made;
     }
 
-    private CompletableFuture<Void> put(NodeEndpoint at, int number, byte[] bytes) {
+    private CompletableFuture<Void> put(NodeEndpoint endpoint, int number, byte[] bytes) {
         ByteBuf payload = ByteBufAllocator.DEFAULT.directBuffer().writeBytes(bytes);
-        return client.put(NODE, at, shard(number), payload, Blake3.hash(bytes));
+        return client.put(NODE, endpoint, shard(number), payload, Blake3.hash(bytes));
     }
 
-    private byte[] get(NodeEndpoint at, int number, int lengthBytes) throws Exception {
-        ByteBuf got = client.get(NODE, at, shard(number), 0, lengthBytes).get(20, TimeUnit.SECONDS);
+    private byte[] get(NodeEndpoint endpoint, int number, int lengthBytes) throws Exception {
+        ByteBuf got = client.get(NODE, endpoint, shard(number), 0, lengthBytes).get(20, TimeUnit.SECONDS);
         byte[] bytes = new byte[got.readableBytes()];
         got.readBytes(bytes).release();
         return bytes;

@@ -39,8 +39,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests one server connection without a socket, and checks that all buffers and budget are released afterwards.
  */
 class ServerConnectionTest {
-    private static final int PATIENT_MS = 60_000;
-    private static final int HASTY_MS = 400;
+    private static final int LONG_TIMEOUT_MS = 60_000;
+    private static final int SHORT_TIMEOUT_MS = 400;
     private static final byte[] CONTENT = new byte[1_000];
     private static final Bytes HASH = Blake3.hash(CONTENT);
 
@@ -48,25 +48,25 @@ class ServerConnectionTest {
     private static PeerCredentials credentials;
 
     private final UnpooledByteBufAllocator alloc = new UnpooledByteBufAllocator(true);
-    private final MemoryShards shards = new MemoryShards(Runnable::run);
-    private final Admission admission = new Admission(new Budget(4, 1 << 20));
-    private EmbeddedChannel channel = connection(PATIENT_MS);
+    private final InMemoryShardHandler shards = new InMemoryShardHandler(Runnable::run);
+    private final AdmissionControl admission = new AdmissionControl(new InFlightBudget(4, 1 << 20));
+    private EmbeddedChannel channel = connection(LONG_TIMEOUT_MS);
 
     @BeforeAll
     static void certificates() throws IOException {
         credentials =
                 PeerCredentials.server(
-                        new TestAuthority(directory).issue("node", "n1"), refusal -> {});
+                        new TestAuthority(directory).issue("node", "n1"), rejection -> {});
     }
 
     private EmbeddedChannel connection(int stallTimeoutMs) {
         ServerLimits limits =
                 new ServerLimits(
-                        1, 4, 4, 1 << 20, 1 << 20, PATIENT_MS, stallTimeoutMs, PATIENT_MS, 50);
+                        1, 4, 4, 1 << 20, 1 << 20, LONG_TIMEOUT_MS, stallTimeoutMs, LONG_TIMEOUT_MS, 50);
         EmbeddedChannel opened = new EmbeddedChannel();
         opened.config().setAllocator(alloc);
-        ServerScope scope =
-                new ServerScope(
+        ShardServerContext scope =
+                new ShardServerContext(
                         new NodeId("n1"),
                         shards,
                         limits,
@@ -88,107 +88,107 @@ class ServerConnectionTest {
     }
 
     @AfterEach
-    void everythingIsBack() {
+    void assertNoLeaks() {
         shards.gate.complete(null);
         channel.runPendingTasks();
         channel.finishAndReleaseAll();
-        assertThat(admission.node().requestCount()).isZero();
-        assertThat(admission.node().byteCount()).isZero();
+        assertThat(admission.nodeBudget().requestCount()).isZero();
+        assertThat(admission.nodeBudget().byteCount()).isZero();
         assertThat(alloc.metric().usedDirectMemory()).isZero();
     }
 
     @Test
-    void nothingGoesBeforeHello() {
-        assertThat(answers(new Frame.Ping(1))).first().isInstanceOf(Frame.Hello.class);
+    void rejectsRequestBeforeHello() {
+        assertThat(exchange(new Frame.Ping(1))).first().isInstanceOf(Frame.Hello.class);
         assertThat(channel.isOpen()).isFalse();
     }
 
     @Test
-    void requestIdsAreNotUsedTwice() {
-        greet();
-        assertThat(answers(new Frame.Ping(5))).containsExactly(new Frame.Pong(5));
-        assertThat(failure(answers(new Frame.Ping(5)))).isEqualTo(ShardFailure.PROTOCOL);
+    void rejectsReusedRequestId() {
+        sendHello();
+        assertThat(exchange(new Frame.Ping(5))).containsExactly(new Frame.Pong(5));
+        assertThat(failure(exchange(new Frame.Ping(5)))).isEqualTo(ShardFailure.PROTOCOL);
         assertThat(channel.isOpen()).isFalse();
     }
 
     @Test
-    void malformedPutEndsAloneAndItsDataDrains() {
-        greet();
-        assertThat(failure(answers(new Frame.Malformed(1, "index"))))
+    void malformedPutFailsOnlyItselfAndDrainsData() {
+        sendHello();
+        assertThat(failure(exchange(new Frame.Malformed(1, "index"))))
                 .isEqualTo(ShardFailure.PROTOCOL);
-        assertThat(answers(data(1, 100), data(1, 900), new Frame.Ping(2)))
+        assertThat(exchange(data(1, 100), data(1, 900), new Frame.Ping(2)))
                 .containsExactly(new Frame.Pong(2));
     }
 
     @Test
-    void moreDataThanAnnouncedEndsThePutAlone() {
-        greet();
-        assertThat(failure(answers(put(1), data(1, 600), data(1, 600))))
+    void excessDataFailsOnlyThePut() {
+        sendHello();
+        assertThat(failure(exchange(put(1), data(1, 600), data(1, 600))))
                 .isEqualTo(ShardFailure.PROTOCOL);
-        assertThat(answers(put(2), data(2, 600), data(2, 400))).containsExactly(new Frame.PutOk(2));
+        assertThat(exchange(put(2), data(2, 600), data(2, 400))).containsExactly(new Frame.PutOk(2));
         assertThat(shards.shards).hasSize(1);
     }
 
     @Test
-    void dataForNothingEndsTheConnection() {
-        greet();
-        assertThat(failure(answers(data(7, 1)))).isEqualTo(ShardFailure.PROTOCOL);
+    void dataForUnknownRequestClosesConnection() {
+        sendHello();
+        assertThat(failure(exchange(data(7, 1)))).isEqualTo(ShardFailure.PROTOCOL);
         assertThat(channel.isOpen()).isFalse();
     }
 
     @Test
-    void cancelledPutGivesItsShareBack() {
-        greet();
-        assertThat(answers(put(1), data(1, 600), new Frame.Cancel(1), data(1, 400))).isEmpty();
-        assertThat(admission.node().byteCount()).isZero();
+    void cancelledPutReleasesBudget() {
+        sendHello();
+        assertThat(exchange(put(1), data(1, 600), new Frame.Cancel(1), data(1, 400))).isEmpty();
+        assertThat(admission.nodeBudget().byteCount()).isZero();
         assertThat(shards.shards).isEmpty();
     }
 
     @Test
-    void cancelledWhileTheNodeStoresIsNotAnswered() {
-        greet();
+    void putCancelledDuringStoreGetsNoResponse() {
+        sendHello();
         shards.gate = new CompletableFuture<>();
-        assertThat(answers(put(1), data(1, 1_000), new Frame.Cancel(1))).isEmpty();
-        assertThat(admission.node().requestCount()).isEqualTo(1);
+        assertThat(exchange(put(1), data(1, 1_000), new Frame.Cancel(1))).isEmpty();
+        assertThat(admission.nodeBudget().requestCount()).isEqualTo(1);
         shards.gate.complete(null);
-        assertThat(answers(new Frame.Ping(2))).containsExactly(new Frame.Pong(2));
-        assertThat(admission.node().requestCount()).isZero();
+        assertThat(exchange(new Frame.Ping(2))).containsExactly(new Frame.Pong(2));
+        assertThat(admission.nodeBudget().requestCount()).isZero();
     }
 
     @Test
     void tooManyRequestsAreBusy() {
-        greet();
-        assertThat(answers(put(1), put(2), put(3), put(4))).isEmpty();
-        assertThat(failure(answers(put(5)))).isEqualTo(ShardFailure.BUSY);
-        assertThat(answers(data(5, 1_000), data(1, 1_000))).containsExactly(new Frame.PutOk(1));
+        sendHello();
+        assertThat(exchange(put(1), put(2), put(3), put(4))).isEmpty();
+        assertThat(failure(exchange(put(5)))).isEqualTo(ShardFailure.BUSY);
+        assertThat(exchange(data(5, 1_000), data(1, 1_000))).containsExactly(new Frame.PutOk(1));
     }
 
     @Test
     void putWithoutDataTimesOut() {
         channel.finishAndReleaseAll();
-        channel = connection(HASTY_MS);
-        greet();
+        channel = connection(SHORT_TIMEOUT_MS);
+        sendHello();
         channel.writeInbound(put(1), data(1, 1));
         Awaitility.await()
                 .atMost(5, TimeUnit.SECONDS)
                 .pollInterval(5, TimeUnit.MILLISECONDS)
                 .until(() -> {
                     channel.runScheduledPendingTasks();
-                    return admission.node().requestCount() == 0;
+                    return admission.nodeBudget().requestCount() == 0;
                 });
-        assertThat(failure(answers())).isEqualTo(ShardFailure.TIMEOUT);
+        assertThat(failure(exchange())).isEqualTo(ShardFailure.TIMEOUT);
         assertThat(channel.isOpen()).isTrue();
     }
 
     @Test
-    void peerThatDoesNotReadIsCutOff() {
+    void disconnectsPeerThatDoesNotRead() {
         channel.finishAndReleaseAll();
-        channel = connection(HASTY_MS);
-        greet();
+        channel = connection(SHORT_TIMEOUT_MS);
+        sendHello();
         shards.shards.put(shard(), new byte[300_000]);
         channel.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
-        assertThat(answers(new Frame.Get(1, shard(), 0, 300_000))).hasSize(1); // Only GET_BEGIN is sent.
-        assertThat(admission.node().byteCount()).isGreaterThan(300_000);
+        assertThat(exchange(new Frame.Get(1, shard(), 0, 300_000))).hasSize(1); // Only GET_BEGIN is sent.
+        assertThat(admission.nodeBudget().byteCount()).isGreaterThan(300_000);
         Awaitility.await()
                 .atMost(5, TimeUnit.SECONDS)
                 .pollInterval(5, TimeUnit.MILLISECONDS)
@@ -202,7 +202,7 @@ class ServerConnectionTest {
  * Fuzzes frame sequences with mutated bytes and checks that nothing throws or leaks.
  */
     @Test
-    void survivesNoise() {
+    void survivesFuzzing() {
         long seed = Long.getLong("seed", System.nanoTime());
         System.out.println("ServerConnectionTest -Dseed=" + seed);
         SplittableRandom random = new SplittableRandom(seed);
@@ -210,7 +210,7 @@ class ServerConnectionTest {
         int connections = 0;
         channel.finishAndReleaseAll();
         for (; connections < 100_000 && System.nanoTime() < deadline; connections++) {
-            channel = connection(PATIENT_MS);
+            channel = connection(LONG_TIMEOUT_MS);
             channel.pipeline().addFirst(new FrameDecoder(), new FrameEncoder());
             ByteBuf wire = session(random);
             while (wire.isReadable() && channel.isOpen()) {
@@ -219,8 +219,8 @@ class ServerConnectionTest {
             }
             wire.release();
             channel.finishAndReleaseAll();
-            assertThat(admission.node().requestCount()).isZero();
-            assertThat(admission.node().byteCount()).isZero();
+            assertThat(admission.nodeBudget().requestCount()).isZero();
+            assertThat(admission.nodeBudget().byteCount()).isZero();
         }
         assertThat(connections).isGreaterThan(100);
     }
@@ -250,27 +250,27 @@ class ServerConnectionTest {
         return wire;
     }
 
-    private void greet() {
-        assertThat(answers(Frame.Hello.of(10, 1 << 20))).hasSize(1);
+    private void sendHello() {
+        assertThat(exchange(Frame.Hello.of(10, 1 << 20))).hasSize(1);
     }
 
-    private List<Frame> answers(Frame... frames) {
+    private List<Frame> exchange(Frame... frames) {
         for (Frame frame : frames) {
             channel.writeInbound(frame);
         }
         channel.runPendingTasks();
-        List<Frame> answers = new ArrayList<>();
+        List<Frame> responses = new ArrayList<>();
         for (Frame f = channel.readOutbound(); f != null; f = channel.readOutbound()) {
             if (f instanceof Frame.Data data) {
                 data.bytes().release();
             }
-            answers.add(f);
+            responses.add(f);
         }
-        return answers;
+        return responses;
     }
 
-    private static ShardFailure failure(List<Frame> answers) {
-        return ((Frame.Failed) answers.getLast()).failure();
+    private static ShardFailure failure(List<Frame> responses) {
+        return ((Frame.Failed) responses.getLast()).failure();
     }
 
     private static Frame put(long id) {

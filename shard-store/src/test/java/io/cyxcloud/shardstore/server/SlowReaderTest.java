@@ -50,9 +50,9 @@ class SlowReaderTest {
 
     @TempDir private Path directory;
     private final NetThreads threads = new NetThreads(2, "test-net");
-    private final MemoryShards shards = new MemoryShards(Runnable::run);
-    private final BlockingQueue<Frame> heard = new LinkedBlockingQueue<>();
-    private InetSocketAddress at = new InetSocketAddress(0);
+    private final InMemoryShardHandler shards = new InMemoryShardHandler(Runnable::run);
+    private final BlockingQueue<Frame> received = new LinkedBlockingQueue<>();
+    private InetSocketAddress address = new InetSocketAddress(0);
     private PeerCredentials credentials;
     private ShardServer server;
 
@@ -65,7 +65,7 @@ class SlowReaderTest {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = socket.getLocalPort();
         }
-        at = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+        address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         server =
                 new ShardServer(
                         new NodeId("n1"),
@@ -85,7 +85,7 @@ class SlowReaderTest {
     }
 
     @Test
-    void overTcpTheConnectionEnds() throws Exception {
+    void slowTcpReaderLosesConnection() throws Exception {
         Channel channel =
                 new Bootstrap()
                         .group(threads.group())
@@ -99,10 +99,10 @@ class SlowReaderTest {
                                         addFrames(opened);
                                     }
                                 })
-                        .connect(at)
+                        .connect(address)
                         .sync()
                         .channel();
-        greet(channel);
+        exchangeHello(channel);
         channel.config().setAutoRead(false);
         channel.writeAndFlush(new Frame.Get(1, SHARD, 0, SHARD_BYTES)).sync();
         awaitStalled();
@@ -111,14 +111,14 @@ class SlowReaderTest {
     }
 
     @Test
-    void overQuicOnlyTheStreamEnds() throws Exception {
+    void slowQuicReaderLosesOnlyItsStream() throws Exception {
         Bootstrap socket = new Bootstrap().group(threads.group());
-        QuicSetup.socket(socket, threads);
+        QuicSetup.configureSocket(socket, threads);
         QuicClientCodecBuilder codec =
                 new QuicClientCodecBuilder()
                         .sslEngineProvider(quic -> credentials.newQuicEngine(quic.alloc()))
                         .maxIdleTimeout(30, TimeUnit.SECONDS);
-        QuicSetup.transport(codec, 1_350);
+        QuicSetup.configureTransport(codec, 1_350);
         Channel udp = socket.handler(codec.build()).bind(new InetSocketAddress(0)).sync().channel();
         QuicChannel quic =
                 QuicChannel.newBootstrap(udp)
@@ -127,26 +127,26 @@ class SlowReaderTest {
                                     @Override
                                     protected void initChannel(Channel opened) {}
                                 })
-                        .remoteAddress(at)
+                        .remoteAddress(address)
                         .connect()
                         .get(20, TimeUnit.SECONDS);
-        greet(stream(quic));
+        exchangeHello(stream(quic));
         Channel slow = stream(quic);
         slow.config().setAutoRead(false);
         slow.writeAndFlush(new Frame.Get(1, SHARD, 0, SHARD_BYTES)).sync();
         awaitStalled();
         assertThat(server.connectionCount()).isEqualTo(1);
         stream(quic).writeAndFlush(new Frame.Ping(2)).sync();
-        assertThat(heard.poll(20, TimeUnit.SECONDS)).isEqualTo(new Frame.Pong(2));
+        assertThat(received.poll(20, TimeUnit.SECONDS)).isEqualTo(new Frame.Pong(2));
 
         // Malformed input also closes only its own stream.
-        Channel wild = stream(quic);
-        wild.writeAndFlush(wild.alloc().directBuffer().writeInt(-1).writeZero(100)).sync();
+        Channel malformed = stream(quic);
+        malformed.writeAndFlush(malformed.alloc().directBuffer().writeInt(-1).writeZero(100)).sync();
         Awaitility.await()
                 .atMost(20, TimeUnit.SECONDS)
                 .until(() -> server.stats().framesMalformed() == 1);
         stream(quic).writeAndFlush(new Frame.Ping(3)).sync();
-        assertThat(heard.poll(20, TimeUnit.SECONDS)).isEqualTo(new Frame.Pong(3));
+        assertThat(received.poll(20, TimeUnit.SECONDS)).isEqualTo(new Frame.Pong(3));
         quic.close().sync();
         udp.close().sync();
     }
@@ -159,9 +159,9 @@ class SlowReaderTest {
         assertThat(server.bytesInFlight()).isZero();
     }
 
-    private void greet(Channel channel) throws InterruptedException {
+    private void exchangeHello(Channel channel) throws InterruptedException {
         channel.writeAndFlush(Frame.Hello.of(8, 64 << 20)).sync();
-        assertThat(heard.poll(20, TimeUnit.SECONDS)).isInstanceOf(Frame.Hello.class);
+        assertThat(received.poll(20, TimeUnit.SECONDS)).isInstanceOf(Frame.Hello.class);
     }
 
     private Channel stream(QuicChannel quic) throws Exception {
@@ -188,7 +188,7 @@ class SlowReaderTest {
                                 if (frame instanceof Frame.Data data) {
                                     data.bytes().release();
                                 } else if (!(frame instanceof Frame.GetBegin)) {
-                                    heard.add(frame);
+                                    received.add(frame);
                                 }
                             }
 

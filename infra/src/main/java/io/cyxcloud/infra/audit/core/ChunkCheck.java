@@ -45,13 +45,13 @@ public final class ChunkCheck {
             return List.of(Finding.ofChunk(FindingKind.CHUNK_UNKNOWN, use, chunk, "no placement"));
         }
         List<Finding> found = new ArrayList<>();
-        lost(use, location).ifPresent(found::add);
-        outside(location)
-                .ifPresent(why ->
-                        found.add(Finding.ofChunk(FindingKind.OUTSIDE_REGION, use, chunk, why)));
-        misplaced(location)
+        checkAvailability(use, location).ifPresent(found::add);
+        checkRegion(location)
+                .ifPresent(detail ->
+                        found.add(Finding.ofChunk(FindingKind.OUTSIDE_REGION, use, chunk, detail)));
+        checkPlacement(location)
                 .ifPresent(
-                        why -> found.add(Finding.ofChunk(FindingKind.MISPLACED, use, chunk, why)));
+                        detail -> found.add(Finding.ofChunk(FindingKind.MISPLACED, use, chunk, detail)));
         return found;
     }
 
@@ -59,26 +59,26 @@ public final class ChunkCheck {
  * Returns a finding if any shard is unavailable.
  * @param use the referencing object, or null if unknown
  */
-    public static Optional<Finding> lost(@Nullable StreamUse use, ChunkLocation location) {
+    public static Optional<Finding> checkAvailability(@Nullable StreamUse use, ChunkLocation location) {
         ChunkHealth health = location.health();
         int total = location.scheme().totalShards();
-        if (health.leftCount() >= total) {
+        if (health.availableCount() >= total) {
             return Optional.empty();
         }
         FindingKind kind =
-                health.leftCount() < location.scheme().writeQuorum()
+                health.availableCount() < location.scheme().writeQuorum()
                         ? FindingKind.BELOW_QUORUM
                         : FindingKind.INCOMPLETE;
-        String detail = health.leftCount() + " of " + total + ", missing " + health.missing();
+        String detail = health.availableCount() + " of " + total + ", missing " + health.missing();
         return Optional.of(Finding.ofChunk(kind, use, location.chunk(), detail));
     }
 
     /**
  * Checks that all shards, including spare copies, are in the bucket's region.
  */
-    private Optional<String> outside(ChunkLocation location) {
-        StorageClass rules = location.rules();
-        String places =
+    private Optional<String> checkRegion(ChunkLocation location) {
+        StorageClass rules = location.placementRules();
+        String locations =
                 location.shards().stream()
                         .filter(ShardLocation::acknowledged)
                         .flatMap(shard -> map.node(shard.node()).stream())
@@ -86,18 +86,18 @@ public final class ChunkCheck {
                         .map(node -> node.id() + " in " + node.location().datacenter())
                         .distinct()
                         .collect(Collectors.joining(", "));
-        return places.isEmpty()
+        return locations.isEmpty()
                 ? Optional.empty()
-                : Optional.of("on " + places + ", bound to " + rules.datacenters());
+                : Optional.of("on " + locations + ", bound to " + rules.datacenters());
     }
 
     /**
  * Checks the placement rules. A shard with several copies counts once, in the emptiest datacenter.
  */
-    private Optional<String> misplaced(ChunkLocation location) {
+    private Optional<String> checkPlacement(ChunkLocation location) {
         Map<String, Integer> counts = new TreeMap<>();
         Set<NodeInfo> taken = new HashSet<>();
-        Optional<String> twice = Optional.empty();
+        Optional<String> sharedNode = Optional.empty();
         List<List<NodeInfo>> copies = new ArrayList<>(copies(location).values());
         copies.sort(Comparator.comparingInt(List::size)); // a single copy leaves no choice
         for (List<NodeInfo> nodes : copies) {
@@ -108,17 +108,17 @@ public final class ChunkCheck {
                                             .thenComparingInt(n -> count(counts, n)))
                             .orElseThrow();
             if (!taken.add(node)) {
-                twice = Optional.of("two shards on " + node.id());
+                sharedNode = Optional.of("two shards on " + node.id());
             }
             counts.merge(node.location().datacenter(), 1, Integer::sum);
         }
-        int max = location.rules().perDatacenterMax(datacenters);
+        int max = location.placementRules().perDatacenterMax(datacenters);
         Optional<String> crowded =
                 counts.entrySet().stream()
                         .filter(e -> e.getValue() > max)
                         .map(e -> e.getValue() + " in " + e.getKey() + ", at most " + max)
                         .findFirst();
-        return crowded.isPresent() ? crowded : twice;
+        return crowded.isPresent() ? crowded : sharedNode;
     }
 
     private Map<Integer, List<NodeInfo>> copies(ChunkLocation location) {
@@ -126,7 +126,7 @@ public final class ChunkCheck {
         for (ShardLocation shard : location.shards()) {
             if (shard.acknowledged()) {
                 map.node(shard.node())
-                        .filter(node -> node.health().keepsShards())
+                        .filter(node -> node.health().shardsAvailable())
                         .ifPresent(node ->
                                 copies.computeIfAbsent(shard.index(), _ -> new ArrayList<>())
                                         .add(node));

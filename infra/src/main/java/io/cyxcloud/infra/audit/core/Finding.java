@@ -31,7 +31,7 @@ public record Finding(
     }
 
     public static Finding ofNode(NodeId node, String detail) {
-        return new Finding(FindingKind.NODE_SILENT, null, null, -1, node, detail);
+        return new Finding(FindingKind.NODE_UNRESPONSIVE, null, null, -1, node, detail);
     }
 
     /**
@@ -44,14 +44,14 @@ public record Finding(
     /**
  * Returns the identity of this finding together with the referencing object.
  */
-    public Sighting sighting() {
-        return new Sighting(subject(), use);
+    public SubjectWithUse subjectWithUse() {
+        return new SubjectWithUse(subject(), use);
     }
 
     /**
  * A finding's subject and the object or part that references it.
  */
-    public record Sighting(Subject subject, @Nullable StreamUse use) {}
+    public record SubjectWithUse(Subject subject, @Nullable StreamUse use) {}
 
     /**
  * The kind and location of a finding.

@@ -14,9 +14,9 @@ public enum FindingKind {
     OUTSIDE_REGION("shards are outside the bucket's region"),
     SHARD_ABSENT("the shard is in metadata but not on the node"),
     SHARD_UNCOUNTED("the shard is on the node but not counted in metadata"),
-    SHARD_MISFIT("the shard's length does not match its chunk"),
+    SHARD_WRONG_SIZE("the shard's length does not match its chunk"),
     SHARD_CORRUPT("the shard is corrupt"),
-    NODE_SILENT("the node did not respond, so its shards were not checked");
+    NODE_UNRESPONSIVE("the node did not respond, so its shards were not checked");
 
     private final String text;
 

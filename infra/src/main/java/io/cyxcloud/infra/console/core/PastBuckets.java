@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 public final class PastBuckets {
     /**
  * A bucket that existed at the requested time.
- * @param now its current row; null if it has been deleted since
+ * @param current its current row; null if it has been deleted since
  * @param deletedMs time of deletion in Unix ms; 0 if it still exists
  */
-    public record Bucket(String name, @Nullable BucketRow now, long deletedMs) {}
+    public record Bucket(String name, @Nullable BucketRow current, long deletedMs) {}
 
     private PastBuckets() {}
 
@@ -34,8 +34,8 @@ public final class PastBuckets {
         Map<BucketId, Bucket> buckets = new HashMap<>();
         rows.forEach(row -> buckets.put(row.bucket(), new Bucket(row.name(), row, 0)));
         for (BucketEvent event : since) {
-            if (event instanceof BucketDeleted gone) {
-                buckets.put(gone.bucket(), new Bucket(gone.name(), null, gone.atMs()));
+            if (event instanceof BucketDeleted deleted) {
+                buckets.put(deleted.bucket(), new Bucket(deleted.name(), null, deleted.atMs()));
             }
         }
         for (BucketEvent event : since) {

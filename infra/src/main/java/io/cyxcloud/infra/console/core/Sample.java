@@ -7,7 +7,7 @@ package io.cyxcloud.infra.console.core;
  * @param shardEvents shard events per second
  * @param readP99Us read p99 of the slowest node, in microseconds
  * @param writeP99Us write p99 of the slowest node, in microseconds
- * @param repairsUnderWay chunks being repaired
+ * @param repairsInFlight chunks being repaired
  * @param rebuiltInMinute shards rebuilt in the last minute
  * @param incompleteCount chunks with missing shards
  */
@@ -17,6 +17,6 @@ public record Sample(
         double shardEvents,
         long readP99Us,
         long writeP99Us,
-        long repairsUnderWay,
+        long repairsInFlight,
         long rebuiltInMinute,
         long incompleteCount) {}

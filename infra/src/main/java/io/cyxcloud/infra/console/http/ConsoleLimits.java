@@ -31,7 +31,7 @@ final class ConsoleLimits {
  */
     static final int IDLE_SECONDS_MAX = 60;
 
-    static final int STREAM_SIGN_OF_LIFE_MS = 10_000;
+    static final int STREAM_KEEPALIVE_MS = 10_000;
 
     /**
  * Events (about 1 KiB each) buffered for a slow reader before it is disconnected.

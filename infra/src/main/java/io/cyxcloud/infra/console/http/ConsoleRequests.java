@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.cyxcloud.events.log.LogUnavailableException;
 import io.cyxcloud.infra.console.ConsoleApi;
 import io.cyxcloud.infra.console.core.EventFilter;
-import io.cyxcloud.infra.console.core.Sight;
+import io.cyxcloud.infra.console.core.ConsoleAccessLevel;
 import io.cyxcloud.placement.client.MetadataUnavailableException;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
@@ -35,13 +35,13 @@ final class ConsoleRequests implements Handler<HttpServerRequest> {
     private static final String API = "/api";
     private static final String SESSION = "/api/session";
     private static final String EVENTS = "/api/events";
-    private static final Set<String> OF_HEALTH =
+    private static final Set<String> HEALTH_PATHS =
             Set.of("/api/status", "/api/series", "/api/history");
 
     /**
  * Allows only resources from this server, and no inline scripts or styles.
  */
-    private static final String POLICY =
+    private static final String CONTENT_SECURITY_POLICY =
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
                     + " connect-src 'self'; base-uri 'none'; form-action 'none';"
                     + " frame-ancestors 'none'";
@@ -50,7 +50,7 @@ final class ConsoleRequests implements Handler<HttpServerRequest> {
     private final ConsoleApi api;
     private final SignIn signIn;
     private final Assets assets;
-    private final Semaphore questions = new Semaphore(ConsoleLimits.REQUESTS_IN_FLIGHT_MAX);
+    private final Semaphore requestPermits = new Semaphore(ConsoleLimits.REQUESTS_IN_FLIGHT_MAX);
 
     ConsoleRequests(Vertx vertx, ConsoleApi api, SignIn signIn, Assets assets) {
         this.vertx = vertx;
@@ -62,24 +62,24 @@ final class ConsoleRequests implements Handler<HttpServerRequest> {
     @Override
     public void handle(HttpServerRequest request) {
         request.response()
-                .putHeader("Content-Security-Policy", POLICY)
+                .putHeader("Content-Security-Policy", CONTENT_SECURITY_POLICY)
                 .putHeader("X-Content-Type-Options", "nosniff")
                 .putHeader("Referrer-Policy", "no-referrer")
                 .putHeader("Cross-Origin-Resource-Policy", "same-origin")
                 .putHeader("Cache-Control", "no-store");
         String path = request.path();
-        Sight sight = sight(request).orElse(null); // Read once, because the session may expire at any time.
+        ConsoleAccessLevel accessLevel = accessLevel(request).orElse(null); // Read once, because the session may expire at any time.
         if (path == null || !path.startsWith(API + "/")) {
             asset(request, path == null ? "" : path);
         } else if (path.equals(SESSION)) {
             session(request);
         } else if (!request.method().equals(HttpMethod.GET)) {
             fail(request, 405, "only GET is allowed");
-        } else if (sight == null) {
+        } else if (accessLevel == null) {
             fail(request, 401, "sign in first");
-        } else if (sight == Sight.HEALTH && !OF_HEALTH.contains(path)) {
+        } else if (accessLevel == ConsoleAccessLevel.HEALTH && !HEALTH_PATHS.contains(path)) {
             fail(request, 403, "this key pair can only view cluster health");
-        } else if (!questions.tryAcquire()) {
+        } else if (!requestPermits.tryAcquire()) {
             fail(request, 503, "too many concurrent requests");
         } else {
             Context context = vertx.getOrCreateContext();
@@ -92,23 +92,23 @@ final class ConsoleRequests implements Handler<HttpServerRequest> {
                                 EventFilter filter = api.filter(parameters);
                                 context.runOnContext(_ -> stream(context, request, filter));
                             } else {
-                                answer(context, request, path.substring(API.length()), parameters);
+                                respond(context, request, path.substring(API.length()), parameters);
                             }
                         } catch (RuntimeException e) {
-                            explain(context, request, e);
+                            respondWithError(context, request, e);
                         } finally {
-                            questions.release();
+                            requestPermits.release();
                         }
                     });
         }
     }
 
-    private void answer(
+    private void respond(
             Context context,
             HttpServerRequest request,
             String path,
             Map<String, String> parameters) {
-        Optional<JsonNode> found = api.answer(path, parameters);
+        Optional<JsonNode> found = api.query(path, parameters);
         String text = found.map(JsonNode::toString).orElse("");
         context.runOnContext(_ -> {
             if (found.isPresent()) {
@@ -119,29 +119,29 @@ final class ConsoleRequests implements Handler<HttpServerRequest> {
         });
     }
 
-    private static void explain(Context context, HttpServerRequest request, RuntimeException e) {
+    private static void respondWithError(Context context, HttpServerRequest request, RuntimeException e) {
         int status;
-        String why;
+        String reason;
         switch (e) {
             case IllegalArgumentException invalid -> {
                 status = 400;
-                why = String.valueOf(invalid.getMessage());
+                reason = String.valueOf(invalid.getMessage());
             }
             case MetadataUnavailableException unavailable -> {
                 status = 503;
-                why = "metadata is unavailable: " + unavailable.getMessage();
+                reason = "metadata is unavailable: " + unavailable.getMessage();
             }
             case LogUnavailableException unavailable -> {
                 status = 503;
-                why = "the event log is unavailable: " + unavailable.getMessage();
+                reason = "the event log is unavailable: " + unavailable.getMessage();
             }
             default -> {
                 LOG.error("{} failed", request.path(), e);
                 status = 500;
-                why = "internal error; see the console's log for details";
+                reason = "internal error; see the console's log for details";
             }
         }
-        context.runOnContext(_ -> fail(request, status, why));
+        context.runOnContext(_ -> fail(request, status, reason));
     }
 
     private void asset(HttpServerRequest request, String path) {
@@ -165,15 +165,15 @@ final class ConsoleRequests implements Handler<HttpServerRequest> {
     private void session(HttpServerRequest request) {
         switch (request.method().name()) {
             case "GET" -> {
-                Sight sight = sight(request).orElse(null);
-                if (sight == null) {
+                ConsoleAccessLevel accessLevel = accessLevel(request).orElse(null);
+                if (accessLevel == null) {
                     fail(request, 401, "sign in first");
                 } else {
-                    String shown = sight.name().toLowerCase(Locale.ROOT);
+                    String shown = accessLevel.name().toLowerCase(Locale.ROOT);
                     json(request, 200, "{\"shown\":\"%s\"}".formatted(shown));
                 }
             }
-            case "POST" -> readKeys(request);
+            case "POST" -> readSignIn(request);
             case "DELETE" -> {
                 Cookie cookie = request.getCookie(COOKIE);
                 if (cookie != null) {
@@ -186,7 +186,7 @@ final class ConsoleRequests implements Handler<HttpServerRequest> {
         }
     }
 
-    private void readKeys(HttpServerRequest request) {
+    private void readSignIn(HttpServerRequest request) {
         String type = request.getHeader("Content-Type");
         if (type == null || !type.startsWith("application/json")) {
             fail(request, 415, "expected JSON"); // CSRF protection: a cross-site form cannot send this content type.
@@ -202,20 +202,20 @@ final class ConsoleRequests implements Handler<HttpServerRequest> {
             if (body.length() > ConsoleLimits.BODY_BYTES_MAX) {
                 fail(request, 413, "request body is too large");
             } else {
-                tryKeys(request, body.getBytes());
+                attemptSignIn(request, body.getBytes());
             }
         });
     }
 
-    private void tryKeys(HttpServerRequest request, byte[] body) {
+    private void attemptSignIn(HttpServerRequest request, byte[] body) {
         String address = request.remoteAddress().hostAddress();
-        switch (signIn.tryOnce(address == null ? "" : address, body)) {
+        switch (signIn.attempt(address == null ? "" : address, body)) {
             case SignIn.Outcome.SignedIn(String token) -> {
                 setCookie(request, token, ConsoleLimits.SESSION_MS / 1_000);
                 var _ = request.response().setStatusCode(204).end();
             }
-            case SignIn.Outcome.Refused() -> fail(request, 403, "this key pair is not allowed to sign in");
-            case SignIn.Outcome.TooMany() -> {
+            case SignIn.Outcome.Rejected() -> fail(request, 403, "this key pair is not allowed to sign in");
+            case SignIn.Outcome.RateLimited() -> {
                 request.response().putHeader("Retry-After", "60");
                 fail(request, 429, "too many attempts: wait a minute");
             }
@@ -247,9 +247,9 @@ final class ConsoleRequests implements Handler<HttpServerRequest> {
                 .start(() -> {
                     boolean added;
                     try {
-                        added = api.listen(writer, filter); // May block while it opens a feed.
+                        added = api.subscribe(writer, filter); // May block while it opens a feed.
                     } catch (RuntimeException e) {
-                        explain(context, request, e);
+                        respondWithError(context, request, e);
                         return;
                     }
                     context.runOnContext(_ -> {
@@ -268,31 +268,31 @@ final class ConsoleRequests implements Handler<HttpServerRequest> {
         HttpServerResponse response = request.response();
         long timer =
                 vertx.setPeriodic(
-                        ConsoleLimits.STREAM_SIGN_OF_LIFE_MS,
+                        ConsoleLimits.STREAM_KEEPALIVE_MS,
                         _ -> {
-                            if (sight(request).isPresent()) {
-                                writer.signOfLife();
+                            if (accessLevel(request).isPresent()) {
+                                writer.keepAlive();
                             } else {
-                                writer.end(); // The session has expired.
+                                writer.onEnd(); // The session has expired.
                             }
                         });
         response.closeHandler(_ -> {
             vertx.cancelTimer(timer);
             remove(writer);
         });
-        writer.signOfLife();
+        writer.keepAlive();
     }
 
     /**
  * Unsubscribes off the event loop, because the call blocks while a feed is being opened.
  */
     private void remove(EventWriter writer) {
-        var _ = Thread.ofVirtual().name("console-events").start(() -> api.leave(writer));
+        var _ = Thread.ofVirtual().name("console-events").start(() -> api.unsubscribe(writer));
     }
 
-    private Optional<Sight> sight(HttpServerRequest request) {
+    private Optional<ConsoleAccessLevel> accessLevel(HttpServerRequest request) {
         Cookie cookie = request.getCookie(COOKIE);
-        return cookie == null ? Optional.empty() : signIn.sight(cookie.getValue());
+        return cookie == null ? Optional.empty() : signIn.accessLevel(cookie.getValue());
     }
 
     private static Map<String, String> parameters(HttpServerRequest request) {
@@ -311,7 +311,7 @@ final class ConsoleRequests implements Handler<HttpServerRequest> {
         }
     }
 
-    private static void fail(HttpServerRequest request, int status, String why) {
-        json(request, status, JsonNodeFactory.instance.objectNode().put("error", why).toString());
+    private static void fail(HttpServerRequest request, int status, String reason) {
+        json(request, status, JsonNodeFactory.instance.objectNode().put("error", reason).toString());
     }
 }

@@ -1,7 +1,7 @@
 package io.cyxcloud.infra.console.http;
 
 import io.cyxcloud.infra.console.ConsoleApi;
-import io.cyxcloud.infra.console.core.Sight;
+import io.cyxcloud.infra.console.core.ConsoleAccessLevel;
 import io.cyxcloud.infra.roles.RootCredentials;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -44,7 +44,7 @@ public final class ConsoleServer implements AutoCloseable {
                                         .setHttp2ClearTextEnabled(false)
                                         .setMaxInitialLineLength(ConsoleLimits.HEADER_BYTES_MAX)
                                         .setMaxHeaderSize(ConsoleLimits.HEADER_BYTES_MAX))
-                        .connectionHandler(this::bound)
+                        .connectionHandler(this::limitConnections)
                         .requestHandler(requests);
         try {
             this.port =
@@ -68,7 +68,7 @@ public final class ConsoleServer implements AutoCloseable {
  * @throws UncheckedIOException if the port cannot be bound
  */
     public static ConsoleServer start(
-            String host, int port, Map<Sight, RootCredentials> keyPairs, ConsoleApi api)
+            String host, int port, Map<ConsoleAccessLevel, RootCredentials> keyPairs, ConsoleApi api)
             throws InterruptedException {
         Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1).setWorkerPoolSize(1));
         ConsoleRequests requests =
@@ -97,7 +97,7 @@ public final class ConsoleServer implements AutoCloseable {
         }
     }
 
-    private void bound(HttpConnection connection) {
+    private void limitConnections(HttpConnection connection) {
         if (connections.incrementAndGet() > ConsoleLimits.CONNECTIONS_MAX) {
             connections.decrementAndGet();
             var _ = connection.close();

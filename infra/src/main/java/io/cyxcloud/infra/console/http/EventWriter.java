@@ -1,6 +1,6 @@
 package io.cyxcloud.infra.console.http;
 
-import io.cyxcloud.infra.console.EventStreams;
+import io.cyxcloud.infra.console.EventBroadcaster;
 import io.vertx.core.Context;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -9,42 +9,42 @@ import java.util.function.Consumer;
 /**
  * Writes server-sent events to one browser without blocking the caller. If too many events are pending, it closes the connection, and the browser may reconnect. Thread-safe; the response is accessed only on its event loop.
  */
-final class EventWriter implements EventStreams.Listener {
+final class EventWriter implements EventBroadcaster.Listener {
     private final Context context;
     private final HttpServerResponse response;
     private final int pendingMax;
-    private final Consumer<EventWriter> dropped;
+    private final Consumer<EventWriter> onDropped;
     private final AtomicInteger pending = new AtomicInteger();
 
     /**
  * Creates a writer.
- * @param dropped called on the event loop if the browser is too slow
+ * @param onDropped called on the event loop if the browser is too slow
  */
     EventWriter(
             Context context,
             HttpServerResponse response,
             int pendingMax,
-            Consumer<EventWriter> dropped) {
-        this.dropped = dropped;
+            Consumer<EventWriter> onDropped) {
+        this.onDropped = onDropped;
         this.context = context;
         this.response = response;
         this.pendingMax = pendingMax;
     }
 
     @Override
-    public void hear(String event) {
+    public void onEvent(String event) {
         write("data: " + event + "\n\n");
     }
 
     /**
  * Sends an SSE comment so that the connection does not time out as idle.
  */
-    void signOfLife() {
+    void keepAlive() {
         write(": here\n\n");
     }
 
     @Override
-    public void end() {
+    public void onEnd() {
         context.runOnContext(_ -> {
             if (!response.ended() && !response.closed()) {
                 var _ = response.end();
@@ -57,7 +57,7 @@ final class EventWriter implements EventStreams.Listener {
         if (waiting > pendingMax) {
             if (waiting == pendingMax + 1) {
                 context.runOnContext(_ -> {
-                    dropped.accept(this);
+                    onDropped.accept(this);
                     response.reset(); // This is queued behind the stalled writes; the idle timeout then closes the connection.
                 });
             }

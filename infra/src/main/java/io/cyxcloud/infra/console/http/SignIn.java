@@ -2,9 +2,9 @@ package io.cyxcloud.infra.console.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.cyxcloud.infra.console.core.Attempts;
+import io.cyxcloud.infra.console.core.SignInLimiter;
 import io.cyxcloud.infra.console.core.Sessions;
-import io.cyxcloud.infra.console.core.Sight;
+import io.cyxcloud.infra.console.core.ConsoleAccessLevel;
 import io.cyxcloud.infra.roles.RootCredentials;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,12 +31,12 @@ final class SignIn {
         /**
  * The key pair is not accepted.
  */
-        record Refused() implements Outcome {}
+        record Rejected() implements Outcome {}
 
         /**
  * The address has too many recent failures.
  */
-        record TooMany() implements Outcome {}
+        record RateLimited() implements Outcome {}
 
         /**
  * The request body is not valid JSON.
@@ -44,14 +44,14 @@ final class SignIn {
         record Malformed() implements Outcome {}
     }
 
-    private final Map<Sight, RootCredentials> keyPairs;
+    private final Map<ConsoleAccessLevel, RootCredentials> keyPairs;
     private final Clock clock;
     private final SecureRandom random = new SecureRandom();
     private final Sessions sessions =
             new Sessions(ConsoleLimits.SESSIONS_MAX, ConsoleLimits.SESSION_MS);
-    private final Attempts attempts = new Attempts(ConsoleLimits.FAILURES_MAX);
+    private final SignInLimiter attempts = new SignInLimiter(ConsoleLimits.FAILURES_MAX);
 
-    SignIn(Map<Sight, RootCredentials> keyPairs, Clock clock) {
+    SignIn(Map<ConsoleAccessLevel, RootCredentials> keyPairs, Clock clock) {
         this.keyPairs = Map.copyOf(keyPairs);
         this.clock = clock;
     }
@@ -60,9 +60,9 @@ final class SignIn {
  * Attempts to sign in.
  * @param body {@code {"accessKey": ..., "secret": ...}}
  */
-    Outcome tryOnce(String address, byte[] body) {
-        if (!attempts.mayTry(address, clock.millis())) {
-            return new Outcome.TooMany();
+    Outcome attempt(String address, byte[] body) {
+        if (!attempts.isAllowed(address, clock.millis())) {
+            return new Outcome.RateLimited();
         }
         JsonNode json;
         try {
@@ -72,28 +72,28 @@ final class SignIn {
         }
         String accessKey = json.path("accessKey").asText("");
         String secret = json.path("secret").asText("");
-        Sight sight = null;
-        for (Map.Entry<Sight, RootCredentials> one : keyPairs.entrySet()) {
-            boolean isKeyRight = same(accessKey, one.getValue().accessKey());
-            boolean isSecretRight = same(secret, one.getValue().secret()); // Always compare both, to keep the timing constant.
+        ConsoleAccessLevel accessLevel = null;
+        for (Map.Entry<ConsoleAccessLevel, RootCredentials> one : keyPairs.entrySet()) {
+            boolean isKeyRight = constantTimeEquals(accessKey, one.getValue().accessKey());
+            boolean isSecretRight = constantTimeEquals(secret, one.getValue().secret()); // Always compare both, to keep the timing constant.
             if (isKeyRight && isSecretRight) {
-                sight = one.getKey();
+                accessLevel = one.getKey();
             }
         }
-        if (sight == null) {
-            attempts.failed(address, clock.millis());
-            return new Outcome.Refused();
+        if (accessLevel == null) {
+            attempts.recordFailure(address, clock.millis());
+            return new Outcome.Rejected();
         }
-        attempts.succeeded(address);
+        attempts.recordSuccess(address);
         byte[] token = new byte[TOKEN_BYTES];
         random.nextBytes(token);
         String text = Base64.getUrlEncoder().withoutPadding().encodeToString(token);
-        sessions.begin(text, sight, clock.millis());
+        sessions.begin(text, accessLevel, clock.millis());
         return new Outcome.SignedIn(text);
     }
 
-    Optional<Sight> sight(String token) {
-        return sessions.sight(token, clock.millis());
+    Optional<ConsoleAccessLevel> accessLevel(String token) {
+        return sessions.accessLevel(token, clock.millis());
     }
 
     void end(String token) {
@@ -103,8 +103,8 @@ final class SignIn {
     /**
  * Compares two strings in constant time.
  */
-    private static boolean same(String given, String right) {
+    private static boolean constantTimeEquals(String given, String expected) {
         return MessageDigest.isEqual(
-                given.getBytes(StandardCharsets.UTF_8), right.getBytes(StandardCharsets.UTF_8));
+                given.getBytes(StandardCharsets.UTF_8), expected.getBytes(StandardCharsets.UTF_8));
     }
 }

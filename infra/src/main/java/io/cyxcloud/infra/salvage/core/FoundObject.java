@@ -45,7 +45,7 @@ public record FoundObject(String bucket, String key, List<FoundVersion> versions
         }
         List<FoundObject> objects = new ArrayList<>();
         versions.forEach((name, all) -> {
-            all.sort(Comparator.comparingLong(FoundVersion::atMs));
+            all.sort(Comparator.comparingLong(FoundVersion::timestampMs));
             objects.add(new FoundObject(name.bucket, name.key, all));
         });
         return objects;

@@ -8,9 +8,9 @@ import java.util.List;
  * An object version reconstructed from stream labels or from the log.
  * @param origin the object that its first stream was written for
  * @param body one stream per part, or an inline body without its bytes
- * @param atMs when its last stream was started, in Unix ms
+ * @param timestampMs when its last stream was started, in Unix ms
  */
-public record FoundVersion(StreamOrigin origin, String storageClass, ObjectBody body, long atMs) {
+public record FoundVersion(StreamOrigin origin, String storageClass, ObjectBody body, long timestampMs) {
     /**
  * Builds a version from a single stream, or from an upload's parts in order.
  */

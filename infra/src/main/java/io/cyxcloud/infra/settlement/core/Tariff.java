@@ -3,7 +3,7 @@ package io.cyxcloud.infra.settlement.core;
 import io.cyxcloud.events.settlement.Transfer;
 import io.cyxcloud.events.usage.AccountKind;
 import io.cyxcloud.events.usage.AccountUsage;
-import io.cyxcloud.infra.usage.core.Statement;
+import io.cyxcloud.infra.usage.core.UsageStatement;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ public record Tariff(BigDecimal gibHour, BigDecimal gibOut) {
  * @param wallets the wallet of each node; a node without one is not paid
  */
     public List<List<Transfer>> batches(
-            Statement statement, Map<String, String> wallets, int batchSize) {
+            UsageStatement statement, Map<String, String> wallets, int batchSize) {
         Map<String, BigDecimal> owed = new TreeMap<>();
         for (AccountUsage line : statement.lines()) {
             String wallet = wallets.get(line.account());
@@ -40,9 +40,9 @@ public record Tariff(BigDecimal gibHour, BigDecimal gibOut) {
         }
         List<Transfer> transfers = new ArrayList<>();
         owed.forEach((wallet, amount) -> {
-            long whole = amount.setScale(0, RoundingMode.DOWN).longValueExact();
-            if (whole > 0) {
-                transfers.add(new Transfer(wallet, whole));
+            long roundedDown = amount.setScale(0, RoundingMode.DOWN).longValueExact();
+            if (roundedDown > 0) {
+                transfers.add(new Transfer(wallet, roundedDown));
             }
         });
         List<List<Transfer>> batches = new ArrayList<>();

@@ -17,7 +17,7 @@ import java.util.Map;
  * A Solana JSON-RPC client over HTTP. Thread-safe.
  */
 public final class HttpRpc implements SolanaRpc, AutoCloseable {
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(20);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(20);
     private static final int OK = 200;
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -30,30 +30,30 @@ public final class HttpRpc implements SolanaRpc, AutoCloseable {
     }
 
     @Override
-    public JsonNode ask(String method, List<?> parameters)
+    public JsonNode call(String method, List<?> parameters)
             throws IOException, InterruptedException {
-        byte[] question =
+        byte[] request =
                 JSON.writeValueAsBytes(
                         Map.of("jsonrpc", "2.0", "id", 1, "method", method, "params", parameters));
-        HttpResponse<byte[]> answer =
+        HttpResponse<byte[]> response =
                 client.send(
                         HttpRequest.newBuilder(endpoint)
-                                .timeout(ANSWER_MAX)
+                                .timeout(RESPONSE_TIMEOUT)
                                 .header("content-type", "application/json")
-                                .POST(BodyPublishers.ofByteArray(question))
+                                .POST(BodyPublishers.ofByteArray(request))
                                 .build(),
                         BodyHandlers.ofByteArray());
-        if (answer.statusCode() != OK) {
-            throw new IOException(endpoint.getHost() + " returned HTTP " + answer.statusCode());
+        if (response.statusCode() != OK) {
+            throw new IOException(endpoint.getHost() + " returned HTTP " + response.statusCode());
         }
-        JsonNode said = JSON.readTree(answer.body());
-        if (said.hasNonNull("error")) {
-            throw new IOException(method + ": " + said.at("/error/message").asText());
+        JsonNode json = JSON.readTree(response.body());
+        if (json.hasNonNull("error")) {
+            throw new IOException(method + ": " + json.at("/error/message").asText());
         }
-        if (!said.has("result")) {
+        if (!json.has("result")) {
             throw new IOException(endpoint.getHost() + " did not return a JSON-RPC response");
         }
-        return said.get("result");
+        return json.get("result");
     }
 
     @Override

@@ -5,7 +5,7 @@ import io.cyxcloud.events.settlement.SignedPayment;
 import io.cyxcloud.events.settlement.Transfer;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.infra.OperatorException;
-import io.cyxcloud.infra.settlement.Ledger;
+import io.cyxcloud.infra.settlement.PaymentLedger;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -25,7 +25,7 @@ import software.sava.core.tx.Transaction;
 /**
  * Pays in lamports, with one transaction per batch that holds a transfer for each wallet and a memo. A transaction is identified by its signature. It takes effect at most once, and only while its block hash is recent. Not thread-safe.
  */
-public final class SolanaLedger implements Ledger {
+public final class SolanaLedger implements PaymentLedger {
     /**
  * A transaction is limited to 1,232 bytes; 20 transfers and the memo take 1,206.
  */
@@ -50,32 +50,32 @@ public final class SolanaLedger implements Ledger {
 
     private final SolanaRpc rpc;
     private final Signer payer;
-    private final Duration lookEvery;
+    private final Duration pollInterval;
     private int failureCount;
 
     /**
  * Creates a ledger.
  * @param payer the account that funds the payments and fees
  */
-    public SolanaLedger(SolanaRpc rpc, Signer payer, Duration lookEvery) {
+    public SolanaLedger(SolanaRpc rpc, Signer payer, Duration pollInterval) {
         this.rpc = rpc;
         this.payer = payer;
-        this.lookEvery = lookEvery;
+        this.pollInterval = pollInterval;
     }
 
     @Override
-    public SignedPayment sign(String note, List<Transfer> transfers) throws InterruptedException {
+    public SignedPayment sign(String memo, List<Transfer> transfers) throws InterruptedException {
         List<Instruction> instructions = new ArrayList<>();
         transfers.forEach(transfer -> instructions.add(instruction(transfer)));
         instructions.add(
                 Instruction.createInstruction(
-                        MEMO, List.of(), note.getBytes(StandardCharsets.UTF_8)));
+                        MEMO, List.of(), memo.getBytes(StandardCharsets.UTF_8)));
         Transaction transaction = Transaction.createTx(payer.publicKey(), instructions);
         if (transaction.exceedsSizeLimit()) {
             throw new IllegalArgumentException(
                     transfers.size() + " transfers are too many for a transaction");
         }
-        JsonNode latest = askUntilAnswered("getLatestBlockhash", List.of(FINAL));
+        JsonNode latest = callWithRetries("getLatestBlockhash", List.of(FINAL));
         transaction.sign(latest.at("/value/blockhash").asText(), payer);
         return new SignedPayment(
                 transaction.getBase58Id(),
@@ -101,25 +101,25 @@ public final class SolanaLedger implements Ledger {
 
     @Override
     public Outcome settle(SignedPayment payment) throws InterruptedException {
-        String refusal = "the transaction expired before a block included it";
+        String rejection = "the transaction expired before a block included it";
         while (true) {
             // Read the epoch before the status. A transaction that is still unknown after its last valid block is final can never take effect.
-            JsonNode epoch = askUntilAnswered("getEpochInfo", List.of(FINAL));
-            Optional<Outcome> known = outcome(payment, epoch, refusal);
+            JsonNode epoch = callWithRetries("getEpochInfo", List.of(FINAL));
+            Optional<Outcome> known = outcome(payment, epoch, rejection);
             if (known.isPresent()) {
                 return known.get();
             }
             if (height(epoch) <= payment.validUntil()) {
-                refusal = send(payment).orElse(refusal);
+                rejection = send(payment).orElse(rejection);
             }
-            Thread.sleep(lookEvery);
+            Thread.sleep(pollInterval);
         }
     }
 
-    private Optional<Outcome> outcome(SignedPayment payment, JsonNode epoch, String refusal)
+    private Optional<Outcome> outcome(SignedPayment payment, JsonNode epoch, String rejection)
             throws InterruptedException {
         JsonNode statuses =
-                askUntilAnswered(
+                callWithRetries(
                         "getSignatureStatuses",
                         List.of(
                                 List.of(payment.reference()),
@@ -134,22 +134,22 @@ public final class SolanaLedger implements Ledger {
                             ? new Outcome.Voided("the transaction failed: " + status.get("err"))
                             : new Outcome.Settled());
         }
-        boolean isOver =
+        boolean hasExpired =
                 height(epoch) > payment.validUntil()
                         && statuses.at("/context/slot").asLong()
                                 >= epoch.path("absoluteSlot").asLong();
-        if (!isOver) {
+        if (!hasExpired) {
             return Optional.empty();
         }
         requireHistory(payment);
-        return Optional.of(new Outcome.Voided(refusal));
+        return Optional.of(new Outcome.Voided(rejection));
     }
 
     /**
  * Checks that the RPC node's history covers the payment. Otherwise a pruned payment would look like one that never took effect.
  */
     private void requireHistory(SignedPayment payment) throws InterruptedException {
-        long first = askUntilAnswered("getFirstAvailableBlock", List.of()).asLong();
+        long first = callWithRetries("getFirstAvailableBlock", List.of()).asLong();
         if (first > payment.signedAt()) {
             throw new OperatorException(
                     "the Solana node's history starts at block %d, but payment %s was signed at %d; use an RPC node with a longer history".formatted(first, payment.reference(), payment.signedAt()));
@@ -162,7 +162,7 @@ public final class SolanaLedger implements Ledger {
     private Optional<String> send(SignedPayment payment) throws InterruptedException {
         String content = Base64.getEncoder().encodeToString(payment.content().toArray());
         try {
-            rpc.ask(
+            rpc.call(
                     "sendTransaction",
                     List.of(
                             content,
@@ -177,13 +177,13 @@ public final class SolanaLedger implements Ledger {
         return epoch.path("blockHeight").asLong();
     }
 
-    private JsonNode askUntilAnswered(String method, List<?> parameters)
+    private JsonNode callWithRetries(String method, List<?> parameters)
             throws InterruptedException {
         while (true) {
             try {
-                JsonNode answer = rpc.ask(method, parameters);
+                JsonNode response = rpc.call(method, parameters);
                 failureCount = 0;
-                return answer;
+                return response;
             } catch (IOException e) {
                 failureCount++;
                 if (failureCount == FAILURES_MAX) {
@@ -191,7 +191,7 @@ public final class SolanaLedger implements Ledger {
                             "the Solana RPC node is unavailable; run the command again to resume: " + e.getMessage(),
                             e);
                 }
-                Thread.sleep(lookEvery);
+                Thread.sleep(pollInterval);
             }
         }
     }

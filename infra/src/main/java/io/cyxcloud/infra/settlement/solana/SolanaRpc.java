@@ -12,5 +12,5 @@ public interface SolanaRpc {
  * Calls a method and returns its result.
  * @throws IOException if the node returns an error or does not respond; the call may still have taken effect
  */
-    JsonNode ask(String method, List<?> parameters) throws IOException, InterruptedException;
+    JsonNode call(String method, List<?> parameters) throws IOException, InterruptedException;
 }

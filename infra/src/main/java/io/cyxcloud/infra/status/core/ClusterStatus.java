@@ -18,12 +18,12 @@ public record ClusterStatus(
         long atMs,
         ClusterMap map,
         List<NodeStatus> nodes,
-        @Nullable Redundancy redundancy,
-        @Nullable Stored stored,
-        List<RepairUnderWay> repairs,
+        @Nullable RedundancySummary redundancy,
+        @Nullable StoredTotals stored,
+        List<RepairInFlight> repairs,
         long rebuiltInMinute,
         long failedInMinute,
-        Rates rates,
+        LogRates rates,
         List<Alert> alerts) {
     public ClusterStatus {
         nodes = List.copyOf(nodes);
@@ -31,8 +31,8 @@ public record ClusterStatus(
         alerts = List.copyOf(alerts);
     }
 
-    public Verdict verdict() {
-        return Verdict.of(map, nodes, redundancy).with(alerts);
+    public HealthVerdict verdict() {
+        return HealthVerdict.of(map, nodes, redundancy).with(alerts);
     }
 
     /**

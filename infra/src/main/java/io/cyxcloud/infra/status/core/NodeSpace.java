@@ -21,7 +21,7 @@ public record NodeSpace(List<Heartbeat> heartbeats) {
         return new NodeSpace(List.copyOf(heartbeats));
     }
 
-    /** The alert for full nodes. Whether writes fail is part of the {@link Verdict} already. */
+    /** The alert for full nodes. Whether writes fail is part of the {@link HealthVerdict} already. */
     public static Optional<Alert> alert(ClusterMap map) {
         int fullCount = map.fullCount();
         if (fullCount == 0) {
@@ -41,7 +41,7 @@ public record NodeSpace(List<Heartbeat> heartbeats) {
 
     /** Bytes of shards that have not been deleted. */
     public long liveBytes() {
-        return heartbeats.stream().mapToLong(Heartbeat::keptBytes).sum();
+        return heartbeats.stream().mapToLong(Heartbeat::retainedBytes).sum();
     }
 
     public long fullCount() {
@@ -55,7 +55,7 @@ public record NodeSpace(List<Heartbeat> heartbeats) {
     public boolean isUnderPressure(int percent) {
         long count =
                 heartbeats.stream()
-                        .filter(beat -> beat.keptBytes() >= beat.usableBytes() / 100.0 * percent)
+                        .filter(heartbeat -> heartbeat.retainedBytes() >= heartbeat.usableBytes() / 100.0 * percent)
                         .count();
         return count * PRESSURE_DIVISOR > heartbeats.size();
     }

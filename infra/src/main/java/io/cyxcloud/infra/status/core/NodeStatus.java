@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node's cluster map entry and its latest heartbeat.
  * @param heartbeat null if none has arrived since the fold started
- * @param heardMs the heartbeat's log timestamp in Unix ms, or 0 if there is none
+ * @param lastHeartbeatMs the heartbeat's log timestamp in Unix ms, or 0 if there is none
  */
-public record NodeStatus(NodeInfo info, @Nullable Heartbeat heartbeat, long heardMs) {
+public record NodeStatus(NodeInfo info, @Nullable Heartbeat heartbeat, long lastHeartbeatMs) {
     /**
  * Returns the bytes used, or 0 without a heartbeat.
  */
@@ -24,7 +24,7 @@ public record NodeStatus(NodeInfo info, @Nullable Heartbeat heartbeat, long hear
     /**
  * Returns how full the node is, from 0 to 1, relative to its capacity or file system. Returns 0 without a heartbeat.
  */
-    public double fill() {
+    public double usedFraction() {
         if (heartbeat == null) {
             return 0;
         }
@@ -35,7 +35,7 @@ public record NodeStatus(NodeInfo info, @Nullable Heartbeat heartbeat, long hear
     /**
  * Returns the problem that the node reports, or an empty string.
  */
-    public String complaint() {
+    public String problem() {
         if (heartbeat == null) {
             return "";
         }

@@ -3,7 +3,7 @@ package io.cyxcloud.infra.status.core;
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.events.value.OrderKind;
+import io.cyxcloud.events.value.AdminStateKind;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
  * Folds cluster maps and heartbeats into one row per node. It keeps only the newest map and the latest heartbeat of each node in it. Not thread-safe.
  */
 public final class NodesFold {
-    private record Heard(Heartbeat heartbeat, long atMs) {}
+    private record ReceivedHeartbeat(Heartbeat heartbeat, long atMs) {}
 
-    private final Map<NodeId, Heard> heard = new HashMap<>();
+    private final Map<NodeId, ReceivedHeartbeat> latest = new HashMap<>();
     private ClusterMap map = ClusterMap.EMPTY;
 
     /**
@@ -24,7 +24,7 @@ public final class NodesFold {
     public void apply(ClusterMap read) {
         if (read.epoch() > map.epoch()) {
             map = read;
-            heard.keySet()
+            latest.keySet()
                     .retainAll(map.nodes().stream().map(n -> n.id()).collect(Collectors.toSet()));
         }
     }
@@ -35,7 +35,7 @@ public final class NodesFold {
  */
     public void apply(Heartbeat heartbeat, long atMs) {
         if (map.node(heartbeat.node()).isPresent()) {
-            heard.put(heartbeat.node(), new Heard(heartbeat, atMs));
+            latest.put(heartbeat.node(), new ReceivedHeartbeat(heartbeat, atMs));
         }
     }
 
@@ -48,9 +48,9 @@ public final class NodesFold {
  */
     public List<NodeStatus> nodes() {
         return map.nodes().stream()
-                .filter(node -> !node.isUnder(OrderKind.REMOVED))
+                .filter(node -> !node.hasAdminState(AdminStateKind.REMOVED))
                 .map(node -> {
-                    Heard last = heard.get(node.id());
+                    ReceivedHeartbeat last = latest.get(node.id());
                     return last == null
                             ? new NodeStatus(node, null, 0)
                             : new NodeStatus(node, last.heartbeat(), last.atMs());

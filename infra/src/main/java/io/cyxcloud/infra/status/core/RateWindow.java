@@ -12,7 +12,7 @@ public final class RateWindow {
 
     private RateWindow() {}
 
-    public static RateWindow ofMinutes() {
+    public static RateWindow oneMinute() {
         return new RateWindow();
     }
 

@@ -19,27 +19,27 @@ public final class RepairsFold {
     /**
  * The row limit, which exceeds the number of concurrent repairs. The oldest rows are evicted.
  */
-    public static final int UNDER_WAY_MAX = 10_000;
+    public static final int IN_FLIGHT_MAX = 10_000;
 
-    private final RateWindow rebuilt = RateWindow.ofMinutes();
-    private final RateWindow failed = RateWindow.ofMinutes();
-    private final SequencedMap<ChunkId, RepairUnderWay> underWay = BoundedMaps.fifo(UNDER_WAY_MAX);
-    private final SequencedMap<ShardId, Long> lastOutcomesMs = BoundedMaps.fifo(UNDER_WAY_MAX);
+    private final RateWindow rebuilt = RateWindow.oneMinute();
+    private final RateWindow failed = RateWindow.oneMinute();
+    private final SequencedMap<ChunkId, RepairInFlight> inFlight = BoundedMaps.fifo(IN_FLIGHT_MAX);
+    private final SequencedMap<ShardId, Long> lastOutcomesMs = BoundedMaps.fifo(IN_FLIGHT_MAX);
 
     /**
  * Applies a command, replacing any earlier attempt for the chunk.
  */
     public void apply(RepairScheduled command) {
         ChunkId chunk = command.shard().chunk();
-        underWay.remove(chunk);
+        inFlight.remove(chunk);
         List<ShardTarget> open =
                 command.targets().stream().filter(target -> !hasEnded(command, target)).toList();
         if (open.isEmpty()) {
             return;
         }
-        underWay.putLast(
+        inFlight.putLast(
                 chunk,
-                new RepairUnderWay(
+                new RepairInFlight(
                         chunk,
                         open,
                         command.reason(),
@@ -68,9 +68,9 @@ public final class RepairsFold {
     /**
  * Returns the repairs whose lease has not expired, oldest first.
  */
-    public List<RepairUnderWay> underWay(long nowMs) {
-        underWay.values().removeIf(repair -> repair.leaseEndMs() <= nowMs);
-        return List.copyOf(underWay.values());
+    public List<RepairInFlight> inFlight(long nowMs) {
+        inFlight.values().removeIf(repair -> repair.leaseEndMs() <= nowMs);
+        return List.copyOf(inFlight.values());
     }
 
     /**
@@ -94,11 +94,11 @@ public final class RepairsFold {
 
     private void end(ShardId shard, long atMs) {
         lastOutcomesMs.putLast(shard, atMs);
-        underWay.computeIfPresent(
+        inFlight.computeIfPresent(
                 shard.chunk(),
                 (_, repair) -> {
-                    RepairUnderWay left = repair.without(shard.index());
-                    return left.targets().isEmpty() ? null : left;
+                    RepairInFlight remaining = repair.without(shard.index());
+                    return remaining.targets().isEmpty() ? null : remaining;
                 });
     }
 }

@@ -10,7 +10,7 @@ import java.util.SortedMap;
  * @param surplus items that exist only at the target
  * @param sameCount the number of up-to-date items
  */
-public record MirrorPlan(List<Item> copies, List<Item> surplus, int sameCount) {
+public record MirrorPlan(List<TransferItem> copies, List<TransferItem> surplus, int sameCount) {
     public MirrorPlan {
         copies = List.copyOf(copies);
         surplus = List.copyOf(surplus);
@@ -19,20 +19,20 @@ public record MirrorPlan(List<Item> copies, List<Item> surplus, int sameCount) {
     /**
  * Compares two listings keyed by name.
  */
-    public static MirrorPlan of(SortedMap<String, Item> source, SortedMap<String, Item> target) {
-        List<Item> copies = new ArrayList<>();
+    public static MirrorPlan of(SortedMap<String, TransferItem> source, SortedMap<String, TransferItem> target) {
+        List<TransferItem> copies = new ArrayList<>();
         source.forEach((name, item) -> {
-            Item there = target.get(name);
-            if (there == null || !item.isCopiedBy(there)) {
+            TransferItem existing = target.get(name);
+            if (existing == null || !item.isUpToDateCopy(existing)) {
                 copies.add(item);
             }
         });
-        List<Item> surplus =
+        List<TransferItem> surplus =
                 target.values().stream().filter(item -> !source.containsKey(item.name())).toList();
         return new MirrorPlan(copies, surplus, source.size() - copies.size());
     }
 
     public long copyBytes() {
-        return copies.stream().mapToLong(Item::sizeBytes).sum();
+        return copies.stream().mapToLong(TransferItem::sizeBytes).sum();
     }
 }

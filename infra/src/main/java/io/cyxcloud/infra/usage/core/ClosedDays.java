@@ -4,7 +4,7 @@ import io.cyxcloud.events.usage.AccountUsage;
 import io.cyxcloud.events.usage.Day;
 import io.cyxcloud.events.usage.UsageEvent;
 import io.cyxcloud.events.usage.UsageEvent.DayClosed;
-import io.cyxcloud.events.usage.UsageEvent.UsageStated;
+import io.cyxcloud.events.usage.UsageEvent.UsageRecorded;
 import io.cyxcloud.events.value.CommandId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,7 +24,7 @@ public final class ClosedDays {
     private final Predicate<Day> wanted;
     private final Map<Closing, List<AccountUsage>> open = new HashMap<>();
     private final NavigableMap<Day, DayClosed> closed = new TreeMap<>();
-    private final NavigableMap<Day, Statement> statements = new TreeMap<>();
+    private final NavigableMap<Day, UsageStatement> statements = new TreeMap<>();
 
     /**
  * Creates a fold that keeps the lines of wanted days only.
@@ -39,7 +39,7 @@ public final class ClosedDays {
     public void apply(UsageEvent event) {
         Closing closing = new Closing(event.commandId(), event.day());
         switch (event) {
-            case UsageStated stated -> {
+            case UsageRecorded stated -> {
                 if (wanted.test(stated.day()) && !closed.containsKey(stated.day())) {
                     open.computeIfAbsent(closing, _ -> new ArrayList<>()).add(stated.usage());
                 }
@@ -48,14 +48,14 @@ public final class ClosedDays {
                 List<AccountUsage> lines =
                         Optional.ofNullable(open.remove(closing)).orElse(List.of());
                 if (closed.putIfAbsent(end.day(), end) == null && wanted.test(end.day())) {
-                    requireWhole(end, lines);
-                    statements.put(end.day(), new Statement(end.day(), lines));
+                    requireComplete(end, lines);
+                    statements.put(end.day(), new UsageStatement(end.day(), lines));
                 }
             }
         }
     }
 
-    private static void requireWhole(DayClosed end, List<AccountUsage> lines) {
+    private static void requireComplete(DayClosed end, List<AccountUsage> lines) {
         if (lines.size() != end.lineCount()) {
             throw new IllegalStateException(
                     "the statement of %s has %d of %d lines"
@@ -77,7 +77,7 @@ public final class ClosedDays {
     /**
  * Returns the statements of the wanted days, in order.
  */
-    public List<Statement> statements() {
+    public List<UsageStatement> statements() {
         return List.copyOf(statements.values());
     }
 }

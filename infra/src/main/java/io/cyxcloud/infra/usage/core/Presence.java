@@ -13,8 +13,8 @@ final class Presence {
     /**
  * Sets the state from the given time until the next change.
  */
-    void set(long atMs, boolean there) {
-        changes.put(atMs, there);
+    void set(long atMs, boolean isPresent) {
+        changes.put(atMs, isPresent);
     }
 
     /**
@@ -23,17 +23,17 @@ final class Presence {
     long presentMs(long fromMs, long toMs) {
         long present = 0;
         long sinceMs = fromMs;
-        boolean there = isThere(fromMs);
+        boolean isPresent = isPresentAt(fromMs);
         for (Map.Entry<Long, Boolean> change :
                 changes.subMap(fromMs, false, Math.max(fromMs, toMs), false).entrySet()) {
-            present += there ? change.getKey() - sinceMs : 0;
+            present += isPresent ? change.getKey() - sinceMs : 0;
             sinceMs = change.getKey();
-            there = change.getValue();
+            isPresent = change.getValue();
         }
-        return there ? present + Math.max(0, toMs - sinceMs) : present;
+        return isPresent ? present + Math.max(0, toMs - sinceMs) : present;
     }
 
-    private boolean isThere(long atMs) {
+    private boolean isPresentAt(long atMs) {
         Map.Entry<Long, Boolean> last = changes.floorEntry(atMs);
         return last == null || last.getValue();
     }

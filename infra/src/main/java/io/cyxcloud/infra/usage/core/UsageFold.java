@@ -8,7 +8,7 @@ import io.cyxcloud.events.usage.AccountKind;
 import io.cyxcloud.events.usage.AccountUsage;
 import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.NodeId;
-import io.cyxcloud.infra.usage.core.Meter.Reading;
+import io.cyxcloud.infra.usage.core.UsageMeter.Reading;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,14 +25,14 @@ public final class UsageFold {
     /**
  * Requests with this HTTP status or higher are not billed.
  */
-    private static final int REFUSED = 400;
+    private static final int ERROR_STATUS_MIN = 400;
 
-    private final Days days;
-    private final Buckets buckets;
-    private final Meter<BucketId> ofBuckets;
-    private final Meter<NodeId> ofNodes;
-    private final HeldObjects objects;
-    private final HeldShards shards;
+    private final DayRange days;
+    private final BucketOwnership buckets;
+    private final UsageMeter<BucketId> bucketMeter;
+    private final UsageMeter<NodeId> nodeMeter;
+    private final BucketStorageFold objects;
+    private final NodeStorageFold shards;
 
     /**
  * Creates a fold.
@@ -40,13 +40,13 @@ public final class UsageFold {
  * @param nodes the complete node history
  * @param sizes an empty store
  */
-    public UsageFold(Days days, Buckets buckets, NodeTimes nodes, Sizes sizes) {
+    public UsageFold(DayRange days, BucketOwnership buckets, NodeAvailability nodes, SizeStore sizes) {
         this.days = days;
         this.buckets = buckets;
-        this.ofBuckets = new Meter<>(days, buckets::presence);
-        this.ofNodes = new Meter<>(days, nodes::presence);
-        this.objects = new HeldObjects(sizes, ofBuckets);
-        this.shards = new HeldShards(sizes, ofNodes);
+        this.bucketMeter = new UsageMeter<>(days, buckets::presence);
+        this.nodeMeter = new UsageMeter<>(days, nodes::presence);
+        this.objects = new BucketStorageFold(sizes, bucketMeter);
+        this.shards = new NodeStorageFold(sizes, nodeMeter);
     }
 
     /**
@@ -57,13 +57,13 @@ public final class UsageFold {
         switch (event) {
             case ObjectEvent of -> objects.apply(of, atMs);
             case ShardEvent of -> shards.apply(of, atMs);
-            case AccessRecord request when request.status() < REFUSED ->
+            case AccessRecord request when request.status() < ERROR_STATUS_MIN ->
                     buckets.find(request.bucket(), atMs)
-                            .ifPresent(of -> ofBuckets.answer(of, atMs, 1, request.bytesOut()));
+                            .ifPresent(of -> bucketMeter.addRequests(of, atMs, 1, request.bytesOut()));
             case AccessRecord _ -> {}
-            case Heartbeat beat ->
-                    ofNodes.answer(
-                            beat.node(), atMs, beat.gatewayReadCount(), beat.gatewayReadBytes());
+            case Heartbeat heartbeat ->
+                    nodeMeter.addRequests(
+                            heartbeat.node(), atMs, heartbeat.gatewayReadCount(), heartbeat.gatewayReadBytes());
             default -> throw new IllegalArgumentException("not a usage event: " + event);
         }
     }
@@ -71,23 +71,23 @@ public final class UsageFold {
     /**
  * Returns one statement per day.
  */
-    public List<Statement> statements() {
+    public List<UsageStatement> statements() {
         return IntStream.range(0, days.count()).mapToObj(this::statement).toList();
     }
 
-    private Statement statement(int day) {
+    private UsageStatement statement(int day) {
         Map<String, Reading> tenants = new TreeMap<>();
-        for (BucketId bucket : ofBuckets.accounts()) {
+        for (BucketId bucket : bucketMeter.accounts()) {
             buckets.owner(bucket)
                     .ifPresent(owner ->
-                            tenants.merge(owner, ofBuckets.read(bucket, day), Reading::plus));
+                            tenants.merge(owner, bucketMeter.read(bucket, day), Reading::plus));
         }
         Map<String, Reading> nodes = new TreeMap<>();
-        ofNodes.accounts().forEach(node -> nodes.put(node.value(), ofNodes.read(node, day)));
+        nodeMeter.accounts().forEach(node -> nodes.put(node.value(), nodeMeter.read(node, day)));
         List<AccountUsage> lines = new ArrayList<>();
         add(AccountKind.TENANT, tenants, lines);
         add(AccountKind.NODE, nodes, lines);
-        return new Statement(days.day(day), lines);
+        return new UsageStatement(days.day(day), lines);
     }
 
     private static void add(AccountKind kind, Map<String, Reading> read, List<AccountUsage> out) {

@@ -95,7 +95,7 @@ class ChunkCheckTest {
     }
 
     @Test
-    void aWholeChunkWithinTheRulesIsFound() {
+    void healthyChunkHasNoFindings() {
         assertThat(kinds(map(3, 2), chunk("a0", "a1", "b0", "b1", "c0", "c1"))).isEmpty();
     }
 
@@ -107,7 +107,7 @@ class ChunkCheckTest {
     }
 
     @Test
-    void whatIsMissingIsToldByWhetherTheQuorumIsLeft() {
+    void classifiesMissingShardsByQuorum() {
         assertThat(kinds(map(3, 2), chunk("a0", "a1", "b0", "b1", "c0", "-")))
                 .containsExactly(FindingKind.INCOMPLETE);
         assertThat(kinds(map(3, 2), chunk("a0", "a1", "b0", "b1", "-", "-")))
@@ -131,7 +131,7 @@ class ChunkCheckTest {
     }
 
     @Test
-    void aCopyOutsideOfItsRegionIsToldWhereverTheOthersAre() {
+    void reportsAnyCopyOutsideRegion() {
         List<ShardLocation> shards = chunk("a0", "a1", "b0", "b1", "b2+c0", "a2").shards();
         ChunkLocation bound =
                 new ChunkLocation(

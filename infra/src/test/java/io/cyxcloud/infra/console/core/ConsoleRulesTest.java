@@ -29,7 +29,7 @@ class ConsoleRulesTest {
     }
 
     @Test
-    void bucketsOfThenAreThoseOfNowWithWhatHappenedSinceUndone() {
+    void reconstructsPastBucketsByUndoingEvents() {
         CommandId command = new CommandId(new UUID(1, 0));
         DeletionId deletion = new DeletionId(new UUID(2, 0));
         List<PastBuckets.Bucket> then =
@@ -48,54 +48,54 @@ class ConsoleRulesTest {
     }
 
     @Test
-    void aSessionEndsAfterItsTimeOrWhenItIsEnded() {
+    void sessionEndsOnExpiryOrSignOut() {
         Sessions sessions = new Sessions(10, 1_000);
-        sessions.begin("a", Sight.HEALTH, T);
-        sessions.begin("b", Sight.HEALTH, T);
-        assertThat(sessions.sight("a", T + 999)).contains(Sight.HEALTH);
-        assertThat(sessions.sight("a", T + 1_000)).isEmpty();
+        sessions.begin("a", ConsoleAccessLevel.HEALTH, T);
+        sessions.begin("b", ConsoleAccessLevel.HEALTH, T);
+        assertThat(sessions.accessLevel("a", T + 999)).contains(ConsoleAccessLevel.HEALTH);
+        assertThat(sessions.accessLevel("a", T + 1_000)).isEmpty();
         sessions.end("b");
-        assertThat(sessions.sight("b", T)).isEmpty();
-        assertThat(sessions.sight("never", T)).isEmpty();
+        assertThat(sessions.accessLevel("b", T)).isEmpty();
+        assertThat(sessions.accessLevel("never", T)).isEmpty();
     }
 
     @Test
-    void theOldestSessionGivesWay() {
+    void evictsOldestSession() {
         Sessions sessions = new Sessions(2, 1_000);
-        sessions.begin("a", Sight.HEALTH, T);
-        sessions.begin("b", Sight.HEALTH, T);
-        sessions.begin("c", Sight.HEALTH, T);
-        assertThat(sessions.sight("a", T)).isEmpty();
-        assertThat(sessions.sight("b", T)).contains(Sight.HEALTH);
-        assertThat(sessions.sight("c", T)).contains(Sight.HEALTH);
+        sessions.begin("a", ConsoleAccessLevel.HEALTH, T);
+        sessions.begin("b", ConsoleAccessLevel.HEALTH, T);
+        sessions.begin("c", ConsoleAccessLevel.HEALTH, T);
+        assertThat(sessions.accessLevel("a", T)).isEmpty();
+        assertThat(sessions.accessLevel("b", T)).contains(ConsoleAccessLevel.HEALTH);
+        assertThat(sessions.accessLevel("c", T)).contains(ConsoleAccessLevel.HEALTH);
     }
 
     @Test
-    void soManyFailuresInAMinuteAndNoMore() {
-        Attempts attempts = new Attempts(2);
-        attempts.failed("here", T);
-        assertThat(attempts.mayTry("here", T + 1)).isTrue();
-        attempts.failed("here", T + 1);
-        assertThat(attempts.mayTry("here", T + 2)).isFalse();
-        assertThat(attempts.mayTry("elsewhere", T + 2)).isTrue();
-        assertThat(attempts.mayTry("here", T + 60_000)).isTrue();
-        attempts.succeeded("here");
-        assertThat(attempts.mayTry("here", T + 2)).isTrue();
+    void limitsFailuresPerMinute() {
+        SignInLimiter attempts = new SignInLimiter(2);
+        attempts.recordFailure("here", T);
+        assertThat(attempts.isAllowed("here", T + 1)).isTrue();
+        attempts.recordFailure("here", T + 1);
+        assertThat(attempts.isAllowed("here", T + 2)).isFalse();
+        assertThat(attempts.isAllowed("elsewhere", T + 2)).isTrue();
+        assertThat(attempts.isAllowed("here", T + 60_000)).isTrue();
+        attempts.recordSuccess("here");
+        assertThat(attempts.isAllowed("here", T + 2)).isTrue();
     }
 
     @Test
-    void addressesAreForgottenBeyondTheirBound() {
-        Attempts attempts = new Attempts(1);
-        attempts.failed("first", T);
-        for (int i = 0; i < Attempts.ADDRESSES_MAX; i++) {
-            attempts.failed("address-" + i, T);
+    void evictsOldestAddress() {
+        SignInLimiter attempts = new SignInLimiter(1);
+        attempts.recordFailure("first", T);
+        for (int i = 0; i < SignInLimiter.ADDRESSES_MAX; i++) {
+            attempts.recordFailure("address-" + i, T);
         }
-        assertThat(attempts.mayTry("first", T)).isTrue();
-        assertThat(attempts.mayTry("address-0", T)).isFalse();
+        assertThat(attempts.isAllowed("first", T)).isTrue();
+        assertThat(attempts.isAllowed("address-0", T)).isFalse();
     }
 
     @Test
-    void aFilterTakesTopicsAndWholeWords() throws Exception {
+    void filterMatchesTopicsAndExactValues() throws Exception {
         JsonNode event =
                 new ObjectMapper()
                         .readTree("{\"shard\":{\"chunk\":7},\"node\":\"dc1-n1\",\"all\":[\"x\"]}");
@@ -104,27 +104,27 @@ class ConsoleRulesTest {
         assertThat(filter(Set.of(Set.of("none", "x"))).matches(event)).isTrue();
         assertThat(filter(Set.of(Set.of("x"), Set.of("y"))).matches(event)).isFalse();
         assertThat(filter(Set.of()).matches(event)).isTrue();
-        assertThat(filter(Set.of()).wants("cyx.node-events")).isTrue();
-        assertThat(filter(Set.of()).wants("cyx.heartbeats")).isFalse();
-        assertThat(filter(Set.of()).wants("cyx.access-log")).isFalse();
-        EventFilter loud = new EventFilter(Set.of("cyx.heartbeats"), Set.of());
-        assertThat(loud.wants("cyx.heartbeats")).isTrue();
-        assertThat(loud.wants("cyx.node-events")).isFalse();
+        assertThat(filter(Set.of()).includesTopic("cyx.node-events")).isTrue();
+        assertThat(filter(Set.of()).includesTopic("cyx.heartbeats")).isFalse();
+        assertThat(filter(Set.of()).includesTopic("cyx.access-log")).isFalse();
+        EventFilter heartbeats = new EventFilter(Set.of("cyx.heartbeats"), Set.of());
+        assertThat(heartbeats.includesTopic("cyx.heartbeats")).isTrue();
+        assertThat(heartbeats.includesTopic("cyx.node-events")).isFalse();
     }
 
     @Test
-    void anHourIsKeptAndNoMore() {
-        History history = new History();
-        for (int i = 0; i <= History.SAMPLES_MAX; i++) {
-            history.add(sample(T + i * History.BETWEEN_MS));
-            history.add(sample(T + i * History.BETWEEN_MS + 1));
+    void keepsOneHourOfSamples() {
+        SampleHistory history = new SampleHistory();
+        for (int i = 0; i <= SampleHistory.SAMPLES_MAX; i++) {
+            history.add(sample(T + i * SampleHistory.INTERVAL_MS));
+            history.add(sample(T + i * SampleHistory.INTERVAL_MS + 1));
         }
-        assertThat(history.samples()).hasSize(History.SAMPLES_MAX);
-        assertThat(history.samples().getFirst().atMs()).isEqualTo(T + History.BETWEEN_MS);
+        assertThat(history.samples()).hasSize(SampleHistory.SAMPLES_MAX);
+        assertThat(history.samples().getFirst().atMs()).isEqualTo(T + SampleHistory.INTERVAL_MS);
     }
 
-    private static EventFilter filter(Set<Set<String>> words) {
-        return new EventFilter(Set.of(), words);
+    private static EventFilter filter(Set<Set<String>> terms) {
+        return new EventFilter(Set.of(), terms);
     }
 
     private static Sample sample(long atMs) {

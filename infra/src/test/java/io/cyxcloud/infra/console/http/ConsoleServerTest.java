@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.cyxcloud.infra.console.ConsoleApi;
-import io.cyxcloud.infra.console.EventStreams;
+import io.cyxcloud.infra.console.EventBroadcaster;
 import io.cyxcloud.infra.console.core.EventFilter;
-import io.cyxcloud.infra.console.core.Sight;
+import io.cyxcloud.infra.console.core.ConsoleAccessLevel;
 import io.cyxcloud.infra.roles.RootCredentials;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -45,10 +45,10 @@ class ConsoleServerTest {
  * Echoes each request.
  */
     private static final class Echo implements ConsoleApi {
-        private final List<EventStreams.Listener> listeners = new CopyOnWriteArrayList<>();
+        private final List<EventBroadcaster.Listener> listeners = new CopyOnWriteArrayList<>();
 
         @Override
-        public Optional<JsonNode> answer(String path, Map<String, String> parameters) {
+        public Optional<JsonNode> query(String path, Map<String, String> parameters) {
             return switch (path) {
                 case "/status" ->
                         Optional.of(
@@ -68,12 +68,12 @@ class ConsoleServerTest {
         }
 
         @Override
-        public boolean listen(EventStreams.Listener listener, EventFilter filter) {
+        public boolean subscribe(EventBroadcaster.Listener listener, EventFilter filter) {
             return listeners.size() < 2 && listeners.add(listener);
         }
 
         @Override
-        public void leave(EventStreams.Listener listener) {
+        public void unsubscribe(EventBroadcaster.Listener listener) {
             listeners.remove(listener);
         }
     }
@@ -84,11 +84,11 @@ class ConsoleServerTest {
 
     @BeforeEach
     void start() throws Exception {
-        Map<Sight, RootCredentials> keyPairs =
+        Map<ConsoleAccessLevel, RootCredentials> keyPairs =
                 Map.of(
-                        Sight.EVERYTHING,
+                        ConsoleAccessLevel.EVERYTHING,
                         new RootCredentials("KEY", "secret"),
-                        Sight.HEALTH,
+                        ConsoleAccessLevel.HEALTH,
                         new RootCredentials("NURSE", "watches"));
         server = ConsoleServer.start("127.0.0.1", 0, keyPairs, api);
     }
@@ -100,7 +100,7 @@ class ConsoleServerTest {
     }
 
     @Test
-    void pagesAreForEverybodyAndLoadNothingFromElsewhere() throws Exception {
+    void pagesArePublicAndSelfContained() throws Exception {
         for (String path :
                 List.of(
                         "/",
@@ -124,7 +124,7 @@ class ConsoleServerTest {
     }
 
     @Test
-    void withoutASessionThereIsNothing() throws Exception {
+    void apiRequiresSession() throws Exception {
         for (String path : List.of("/api/status", "/api/events", "/api/session", "/api/no")) {
             assertThat(get(path, "").statusCode()).as(path).isEqualTo(401);
             assertThat(get(path, "cyx-session=guess").statusCode()).as(path).isEqualTo(401);
@@ -132,7 +132,7 @@ class ConsoleServerTest {
     }
 
     @Test
-    void whoHasTheRootKeyPairSignsInAndOut() throws Exception {
+    void rootKeyPairSignsInAndOut() throws Exception {
         HttpResponse<String> signedIn = signIn("KEY", "secret");
         assertThat(signedIn.statusCode()).isEqualTo(204);
         String set = signedIn.headers().firstValue("Set-Cookie").orElseThrow();
@@ -146,7 +146,7 @@ class ConsoleServerTest {
     }
 
     @Test
-    void whoIsShownTheHealthSeesNothingOfWhatIsStored() throws Exception {
+    void healthKeyPairCannotViewStoredData() throws Exception {
         assertThat(signIn("NURSE", "secret").statusCode()).isEqualTo(403);
         String cookie = cookie("NURSE", "watches");
         assertThat(get("/api/session", cookie).body()).isEqualTo("{\"shown\":\"health\"}");
@@ -158,25 +158,25 @@ class ConsoleServerTest {
     }
 
     @Test
-    void whoHasAnotherPairDoesNotAndSoonMayNotTry() throws Exception {
+    void rejectsAndRateLimitsWrongKeyPairs() throws Exception {
         assertThat(signIn("KEY", "Secret").statusCode()).isEqualTo(403);
         for (int i = 1; i < ConsoleLimits.FAILURES_MAX; i++) {
             assertThat(signIn("", "").statusCode()).isEqualTo(403);
         }
-        HttpResponse<String> refused = signIn("KEY", "secret");
-        assertThat(refused.statusCode()).isEqualTo(429);
-        assertThat(refused.headers().firstValue("Retry-After")).contains("60");
+        HttpResponse<String> rejected = signIn("KEY", "secret");
+        assertThat(rejected.statusCode()).isEqualTo(429);
+        assertThat(rejected.headers().firstValue("Retry-After")).contains("60");
     }
 
     @Test
-    void whatIsNoKeyPairIsRefusedInAWord() throws Exception {
+    void rejectsMalformedSignIn() throws Exception {
         assertThat(post("{", "application/json").statusCode()).isEqualTo(400);
         assertThat(post("accessKey=KEY&secret=secret", "text/plain").statusCode()).isEqualTo(415);
         assertThat(post("x".repeat(100_000), "application/json").statusCode()).isEqualTo(413);
     }
 
     @Test
-    void faultsTellTheirKindAndNoMore() throws Exception {
+    void errorsDoNotLeakDetails() throws Exception {
         String cookie = cookie();
         assertThat(get("/api/invalid", cookie).statusCode()).isEqualTo(400);
         assertThat(get("/api/invalid", cookie).body()).contains("expected a number");
@@ -188,9 +188,9 @@ class ConsoleServerTest {
     }
 
     @Test
-    void eventsComeAsTheyAreTold() throws Exception {
+    void streamsEvents() throws Exception {
         try (InputStream events = stream(cookie())) {
-            api.listeners.getFirst().hear("{\"type\":\"NodeFailed\"}");
+            api.listeners.getFirst().onEvent("{\"type\":\"NodeFailed\"}");
             BufferedReader lines =
                     new BufferedReader(new InputStreamReader(events, StandardCharsets.UTF_8));
             assertThat(lines.lines().filter(line -> line.startsWith("data: ")).findFirst())
@@ -200,16 +200,16 @@ class ConsoleServerTest {
     }
 
     @Test
-    void whoDoesNotReadIsDropped() throws Exception {
+    void dropsSlowReader() throws Exception {
         try (InputStream events = stream(cookie())) {
-            EventStreams.Listener listener = api.listeners.getFirst();
+            EventBroadcaster.Listener listener = api.listeners.getFirst();
             String event = "x".repeat(10_000);
             Awaitility.await()
                     .atMost(SOON)
                     .pollInterval(Duration.ofMillis(20))
                     .until(() -> {
                         for (int i = 0; i < 1_000; i++) {
-                            listener.hear(event);
+                            listener.onEvent(event);
                         }
                         return api.listeners.isEmpty();
                     });
@@ -250,11 +250,11 @@ class ConsoleServerTest {
 
     private InputStream stream(String cookie) throws Exception {
         int before = api.listeners.size();
-        HttpResponse<InputStream> answer =
+        HttpResponse<InputStream> response =
                 client.send(request("/api/events", cookie).build(), BodyHandlers.ofInputStream());
-        assertThat(answer.headers().firstValue("Content-Type")).contains("text/event-stream");
+        assertThat(response.headers().firstValue("Content-Type")).contains("text/event-stream");
         Awaitility.await().atMost(SOON).until(() -> api.listeners.size() > before);
-        return answer.body();
+        return response.body();
     }
 
     private String cookie() throws Exception {

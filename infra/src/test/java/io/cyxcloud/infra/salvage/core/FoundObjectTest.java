@@ -36,7 +36,7 @@ class FoundObjectTest {
     }
 
     @Test
-    void versionsAreInTheOrderInWhichTheyWereWritten() {
+    void ordersVersionsByWriteTime() {
         List<FoundObject> objects =
                 FoundObject.of(
                         List.of(
@@ -52,7 +52,7 @@ class FoundObjectTest {
     }
 
     @Test
-    void partsMakeOneVersionAndTheLastOfANumberCounts() {
+    void joinsLatestPartsIntoOneVersion() {
         List<FoundObject> objects =
                 FoundObject.of(
                         List.of(

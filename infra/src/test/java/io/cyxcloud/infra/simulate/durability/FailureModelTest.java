@@ -14,7 +14,7 @@ class FailureModelTest {
 
     /** Two copies: (3 loss + repair) / (2 loss^2), as in Patterson, Gibson, Katz 1988. */
     @Test
-    void twoCopiesAsInTheClosedForm() {
+    void matchesClosedFormForTwoCopies() {
         double loss = 0.5;
         double repair = FailureModel.YEAR_MS / (100 * HOUR_MS);
         assertThat(MarkovChain.meanYearsToLoss(model(2, 1, loss, 100 * HOUR_MS)))
@@ -26,7 +26,7 @@ class FailureModelTest {
  * Without repair, the expected time is (1/n + 1/(n-1) + ...) times a shard's mean lifetime.
  */
     @Test
-    void withoutRepairsAsInTheClosedForm() {
+    void matchesClosedFormWithoutRepairs() {
         double never = 1e30;
         assertThat(MarkovChain.meanYearsToLoss(model(3, 2, 0.25, never, never)))
                 .isCloseTo((1 / 3.0 + 1 / 2.0 + 1) / 0.25, Percentage.withPercentage(1e-9));
@@ -34,7 +34,7 @@ class FailureModelTest {
 
     /** Fast repairs: product of repair rates over product of loss rates. */
     @Test
-    void fastRepairsAsInTheApproximation() {
+    void matchesApproximationForFastRepairs() {
         double loss = 0.04;
         double[] repairMs = {HOUR_MS, HOUR_MS / 2, HOUR_MS / 4, HOUR_MS / 8};
         double years = 1 / (14 * loss);
@@ -46,17 +46,17 @@ class FailureModelTest {
     }
 
     @Test
-    void linesDrawnAgreeWithTheChainWhereLossesAreFrequent() {
+    void monteCarloMatchesMarkovForFrequentLosses() {
         FailureModel model = exponential(4, 2, 20, 100 * HOUR_MS, 50 * HOUR_MS);
         double markov = MarkovChain.meanYearsToLoss(model);
         MonteCarlo.Estimate drawn = MonteCarlo.meanYearsToLoss(model, 300_000, 1);
         assertThat(drawn.relativeError()).isLessThan(0.01);
         assertThat(drawn.meanYearsToLoss()).isCloseTo(markov, Percentage.withPercentage(3));
-        assertThat(plain(model, 20_000, 1)).isCloseTo(markov, Percentage.withPercentage(3));
+        assertThat(unbiasedEstimate(model, 20_000, 1)).isCloseTo(markov, Percentage.withPercentage(3));
     }
 
     @Test
-    void andWhereTheyAreAlmostNever() {
+    void monteCarloMatchesMarkovForRareLosses() {
         FailureModel model =
                 exponential(14, 4, 0.04, HOUR_MS, HOUR_MS / 2, HOUR_MS / 4, HOUR_MS / 8);
         assertThat(MonteCarlo.meanYearsToLoss(model, 1_000_000, 1).meanYearsToLoss())
@@ -64,7 +64,7 @@ class FailureModelTest {
     }
 
     @Test
-    void ninesAreOfAYear() {
+    void ninesAreAnnual() {
         assertThat(FailureModel.nines(1e6)).isCloseTo(6, within(1e-6));
         assertThat(FailureModel.nines(1e17)).isCloseTo(17, within(1e-6));
     }
@@ -72,7 +72,7 @@ class FailureModelTest {
     /**
  * Simulates entire chunk lifetimes without importance sampling.
  */
-    private static double plain(FailureModel model, int lives, long seed) {
+    private static double unbiasedEstimate(FailureModel model, int lives, long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         double ms = 0;
         for (int i = 0; i < lives; i++) {

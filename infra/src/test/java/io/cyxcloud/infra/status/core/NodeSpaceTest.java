@@ -7,24 +7,24 @@ import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeEndpoint;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeLocation;
-import io.cyxcloud.placement.core.membership.Membership;
+import io.cyxcloud.placement.core.membership.MembershipDecider;
 import io.cyxcloud.placement.core.membership.MembershipLimits;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class NodeSpaceTest {
     @Test
-    void theAlertFollowsFullnessEvenOnANodeThatIsDegradedAnyway() {
-        Membership membership = new Membership(ClusterMap.EMPTY, MembershipLimits.DEFAULT, 1);
+    void alertsOnFullNodeThatIsAlreadyDegraded() {
+        MembershipDecider membership = new MembershipDecider(ClusterMap.EMPTY, MembershipLimits.DEFAULT, 1);
 
-        var _ = membership.heard(beat(0, 50, 50, "disk lost"), 1_000);
+        var _ = membership.onHeartbeat(heartbeat(0, 50, 50, "disk lost"), 1_000);
         assertThat(NodeSpace.alert(membership.map())).isEmpty();
 
-        var _ = membership.heard(beat(0, 100, 0, "disk lost; disk full"), 2_000);
+        var _ = membership.onHeartbeat(heartbeat(0, 100, 0, "disk lost; disk full"), 2_000);
         assertThat(NodeSpace.alert(membership.map()).orElseThrow().message())
                 .contains("full on 1 of 1 nodes", "history trim");
 
-        var _ = membership.heard(beat(0, 50, 50, "disk lost"), 3_000);
+        var _ = membership.onHeartbeat(heartbeat(0, 50, 50, "disk lost"), 3_000);
         assertThat(NodeSpace.alert(membership.map())).isEmpty();
     }
 
@@ -41,12 +41,12 @@ final class NodeSpaceTest {
                 IntStream.range(0, 14)
                         .mapToObj(i ->
                                 i < count
-                                        ? beat(i, usedBytes, availableBytes, "")
-                                        : beat(i, 10, 90, ""))
+                                        ? heartbeat(i, usedBytes, availableBytes, "")
+                                        : heartbeat(i, 10, 90, ""))
                         .toList());
     }
 
-    private static Heartbeat beat(int node, long usedBytes, long availableBytes, String degraded) {
+    private static Heartbeat heartbeat(int node, long usedBytes, long availableBytes, String degraded) {
         return new Heartbeat(
                 new NodeId("n" + node),
                 new NodeLocation("dc", "r"),

@@ -20,7 +20,7 @@ import io.cyxcloud.events.value.NodeInfo;
 import io.cyxcloud.events.value.NodeLocation;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
-import io.cyxcloud.infra.status.core.Verdict.State;
+import io.cyxcloud.infra.status.core.HealthVerdict.State;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -41,15 +41,15 @@ class StatusFoldsTest {
 
     @Test
     void anAlertMakesAHealthyClusterDegradedAndACriticalOneMakesItUnavailable() {
-        Verdict healthy = new Verdict(State.HEALTHY, List.of());
+        HealthVerdict healthy = new HealthVerdict(State.HEALTHY, List.of());
         Alert warning = new Alert(AlertKind.CLOCK_JUMP, false, "warning");
         Alert critical = new Alert(AlertKind.LOG_DIVERGED, true, "critical");
 
         assertThat(healthy.with(List.of())).isEqualTo(healthy);
         assertThat(healthy.with(List.of(warning)))
-                .isEqualTo(new Verdict(State.DEGRADED, List.of("warning")));
-        assertThat(new Verdict(State.DEGRADED, List.of("other")).with(List.of(warning, critical)))
-                .isEqualTo(new Verdict(State.UNAVAILABLE, List.of("critical", "other", "warning")));
+                .isEqualTo(new HealthVerdict(State.DEGRADED, List.of("warning")));
+        assertThat(new HealthVerdict(State.DEGRADED, List.of("other")).with(List.of(warning, critical)))
+                .isEqualTo(new HealthVerdict(State.UNAVAILABLE, List.of("critical", "other", "warning")));
     }
 
     @Test
@@ -60,12 +60,12 @@ class StatusFoldsTest {
         fold.apply(heartbeat(1, 25), T + 1_000);
         fold.apply(heartbeat(7, 99), T); // This node is not a member yet.
         assertThat(fold.nodes()).extracting(NodeStatus::usedBytes).containsExactly(0L, 25L, 0L);
-        assertThat(fold.nodes().get(1).heardMs()).isEqualTo(T + 1_000);
-        assertThat(fold.nodes().get(1).fill()).isEqualTo(0.25);
+        assertThat(fold.nodes().get(1).lastHeartbeatMs()).isEqualTo(T + 1_000);
+        assertThat(fold.nodes().get(1).usedFraction()).isEqualTo(0.25);
     }
 
     @Test
-    void anOlderMapChangesNothingAndWhoLeftTheMapIsForgotten() {
+    void ignoresOlderMapAndDropsDepartedNodes() {
         NodesFold fold = new NodesFold();
         fold.apply(map(5, 3, NodeHealth.HEALTHY));
         fold.apply(heartbeat(2, 10), T);
@@ -77,26 +77,26 @@ class StatusFoldsTest {
     }
 
     @Test
-    void aRepairIsUnderWayUntilEachOfItsShardsHasAnOutcome() {
+    void repairIsInFlightUntilEveryShardHasAnOutcome() {
         RepairsFold fold = new RepairsFold();
         fold.apply(command(1, 1, 0, 3));
-        assertThat(fold.underWay(T)).hasSize(1);
+        assertThat(fold.inFlight(T)).hasSize(1);
         fold.apply(new ShardRelocated(shard(1, 0), node(1), node(2), T + 5));
-        assertThat(fold.underWay(T))
+        assertThat(fold.inFlight(T))
                 .singleElement()
                 .satisfies(repair ->
                         assertThat(repair.targets())
                                 .extracting(ShardTarget::index)
                                 .containsExactly(3));
         fold.apply(new RepairFailed(shard(1, 3), node(3), 1, "no room", T + 6));
-        assertThat(fold.underWay(T)).isEmpty();
+        assertThat(fold.inFlight(T)).isEmpty();
         assertThat(fold.rebuiltInMinute(T + 10)).isEqualTo(1);
         assertThat(fold.failedInMinute(T + 10)).isEqualTo(1);
         assertThat(fold.rebuiltInMinute(T + 70_000)).isZero();
     }
 
     @Test
-    void anOutcomeThatIsReadFirstEndsItsCommandAndNoLaterOne() {
+    void earlyOutcomeEndsOnlyItsOwnCommand() {
         RepairsFold fold = new RepairsFold();
         fold.apply(new ShardRelocated(shard(1, 0), node(1), node(0), T + 5));
         fold.apply(new RepairFailed(shard(2, 0), node(0), 1, "no room", T - 5));
@@ -104,22 +104,22 @@ class StatusFoldsTest {
         fold.apply(command(1, 1, 0));
         fold.apply(command(2, 2, 0));
 
-        assertThat(fold.underWay(T)).extracting(RepairUnderWay::chunk).containsExactly(chunk(2));
+        assertThat(fold.inFlight(T)).extracting(RepairInFlight::chunk).containsExactly(chunk(2));
     }
 
     @Test
-    void aRepairWhoseLeaseIsOverIsNot() {
+    void dropsRepairWithExpiredLease() {
         RepairsFold fold = new RepairsFold();
         fold.apply(command(1, 1, 0));
-        assertThat(fold.underWay(T + LEASE_MS - 1)).hasSize(1);
-        assertThat(fold.underWay(T + LEASE_MS)).isEmpty();
+        assertThat(fold.inFlight(T + LEASE_MS - 1)).hasSize(1);
+        assertThat(fold.inFlight(T + LEASE_MS)).isEmpty();
     }
 
     /**
  * The model keeps, for each chunk, the shards of the last command that have no outcome.
  */
     @Test
-    void repairsUnderWayAreThoseOfTheModel() {
+    void inFlightRepairsMatchModel() {
         Random random = new Random(seed);
         RepairsFold fold = new RepairsFold();
         Map<Integer, List<Integer>> model = new HashMap<>();
@@ -142,7 +142,7 @@ class StatusFoldsTest {
             model.values().removeIf(List::isEmpty);
         }
         Map<Integer, List<Integer>> shown = new HashMap<>();
-        fold.underWay(T)
+        fold.inFlight(T)
                 .forEach(repair ->
                         shown.put(
                                 repair.chunk().index(),
@@ -153,16 +153,16 @@ class StatusFoldsTest {
     @Test
     void theTableOfRepairsIsBounded() {
         RepairsFold fold = new RepairsFold();
-        for (int i = 0; i < RepairsFold.UNDER_WAY_MAX + 5; i++) {
+        for (int i = 0; i < RepairsFold.IN_FLIGHT_MAX + 5; i++) {
             fold.apply(command(i, 1, 0));
         }
-        assertThat(fold.underWay(T)).hasSize(RepairsFold.UNDER_WAY_MAX);
-        assertThat(fold.underWay(T).getFirst().chunk().index()).isEqualTo(5);
+        assertThat(fold.inFlight(T)).hasSize(RepairsFold.IN_FLIGHT_MAX);
+        assertThat(fold.inFlight(T).getFirst().chunk().index()).isEqualTo(5);
     }
 
     @Test
-    void aMinuteIsCountedInWhateverOrderItsTimesCome() {
-        RateWindow window = RateWindow.ofMinutes();
+    void rateWindowAcceptsOutOfOrderTimestamps() {
+        RateWindow window = RateWindow.oneMinute();
         window.add(T + 59_000, 3);
         window.add(T + 1_000, 2);
         window.add(T - 60_000, 9);
@@ -172,9 +172,9 @@ class StatusFoldsTest {
     }
 
     @Test
-    void whatPartitionsCountedIsAddedUp() {
-        Redundancy redundancy =
-                Redundancy.of(
+    void sumsPartitionCounts() {
+        RedundancySummary redundancy =
+                RedundancySummary.of(
                         List.of(
                                 count("STANDARD", 14, 13, 3, 5),
                                 count("COMPACT", 6, 6, 2, 1),
@@ -187,68 +187,68 @@ class StatusFoldsTest {
                 .extracting(c -> c.storageClass())
                 .containsExactly("COMPACT", "STANDARD");
         assertThat(redundancy.classes().getLast().levels())
-                .extracting(ChunkCount::leftCount)
+                .extracting(ChunkCount::availableCount)
                 .containsExactly(14, 13, 10, 9);
         assertThat(redundancy.classes().getLast().levels().getFirst().chunkCount()).isEqualTo(30);
         assertThat(redundancy.chunkCount()).isEqualTo(39);
-        assertThat(redundancy.wholeCount()).isEqualTo(31);
+        assertThat(redundancy.fullyRedundantCount()).isEqualTo(31);
         assertThat(redundancy.degradedCount()).isEqualTo(7);
         assertThat(redundancy.criticalCount()).isEqualTo(2);
         assertThat(redundancy.lostCount()).isEqualTo(1);
     }
 
     @Test
-    void aClusterIsHealthyWhenAllIsWhole() {
+    void isHealthyAtFullRedundancy() {
         assertThat(verdict(NodeHealth.HEALTHY, 14, count("STANDARD", 14, 14, 4, 3)))
-                .isEqualTo(new Verdict(State.HEALTHY, List.of()));
+                .isEqualTo(new HealthVerdict(State.HEALTHY, List.of()));
     }
 
     @Test
     void fewerShardsOrNodesAreDegradedAndLostChunksUnavailable() {
         assertThat(verdict(NodeHealth.HEALTHY, 14, count("STANDARD", 14, 12, 2, 3)))
-                .isEqualTo(new Verdict(State.DEGRADED, List.of("3 chunks are missing shards")));
+                .isEqualTo(new HealthVerdict(State.DEGRADED, List.of("3 chunks are missing shards")));
         assertThat(verdict(NodeHealth.FAILED, 14, count("STANDARD", 14, 14, 4, 3)))
-                .isEqualTo(new Verdict(State.DEGRADED, List.of("1 node has failed")));
+                .isEqualTo(new HealthVerdict(State.DEGRADED, List.of("1 node has failed")));
         assertThat(verdict(NodeHealth.DEGRADED, 14, count("STANDARD", 14, 14, 4, 3)))
                 .isEqualTo(
-                        new Verdict(
+                        new HealthVerdict(
                                 State.DEGRADED,
                                 List.of("1 node is slow or unreachable")));
         assertThat(verdict(NodeHealth.HEALTHY, 14, count("STANDARD", 14, 9, -1, 1)))
-                .isEqualTo(new Verdict(State.UNAVAILABLE, List.of("1 chunk cannot be read")));
+                .isEqualTo(new HealthVerdict(State.UNAVAILABLE, List.of("1 chunk cannot be read")));
     }
 
     @Test
-    void whatCannotBeWrittenOrIsNotKnownIsUnavailable() {
+    void isUnavailableWithoutWriteQuorumOrCounts() {
         NodesFold fold = new NodesFold();
         fold.apply(new ClusterMap(1, nodes(14, 10)));
-        assertThat(Verdict.of(fold.map(), fold.nodes(), Redundancy.of(List.of(), 0)).reasons())
+        assertThat(HealthVerdict.of(fold.map(), fold.nodes(), RedundancySummary.of(List.of(), 0)).reasons())
                 .first()
                 .isEqualTo("10 nodes accept shards: a write of class STANDARD needs 11");
-        assertThat(Verdict.of(fold.map(), fold.nodes(), null).state()).isEqualTo(State.UNAVAILABLE);
+        assertThat(HealthVerdict.of(fold.map(), fold.nodes(), null).state()).isEqualTo(State.UNAVAILABLE);
         assertThat(State.UNAVAILABLE.exitStatus()).isEqualTo(2);
     }
 
     @Test
-    void aDrainIsNoFault() {
+    void drainingNodeKeepsClusterHealthy() {
         assertThat(verdict(NodeHealth.DRAINING, 15, count("STANDARD", 14, 14, 4, 3)).state())
                 .isEqualTo(State.HEALTHY);
     }
 
-    private static Verdict verdict(NodeHealth ofFirst, int nodes, ChunkCount count) {
-        ClusterMap map = map(1, nodes, ofFirst);
+    private static HealthVerdict verdict(NodeHealth firstNodeHealth, int nodes, ChunkCount count) {
+        ClusterMap map = map(1, nodes, firstNodeHealth);
         NodesFold fold = new NodesFold();
         fold.apply(map);
-        return Verdict.of(map, fold.nodes(), Redundancy.of(List.of(count), 0));
+        return HealthVerdict.of(map, fold.nodes(), RedundancySummary.of(List.of(count), 0));
     }
 
-    private static ChunkCount count(String name, int shards, int left, int survived, long chunks) {
-        return new ChunkCount(name, shards, left, survived, false, chunks, chunks);
+    private static ChunkCount count(String name, int shards, int available, int survived, long chunks) {
+        return new ChunkCount(name, shards, available, survived, false, chunks, chunks);
     }
 
-    private static ClusterMap map(long epoch, int nodes, NodeHealth ofFirst) {
+    private static ClusterMap map(long epoch, int nodes, NodeHealth firstNodeHealth) {
         List<NodeInfo> all = new ArrayList<>(nodes(nodes, nodes));
-        all.set(0, node(0, ofFirst));
+        all.set(0, node(0, firstNodeHealth));
         return new ClusterMap(epoch, all);
     }
 

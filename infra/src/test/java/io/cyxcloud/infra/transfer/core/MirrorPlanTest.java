@@ -8,33 +8,33 @@ import org.junit.jupiter.api.Test;
 
 class MirrorPlanTest {
     @Test
-    void whatIsMissingLongerShorterOrOlderIsCopied() {
-        SortedMap<String, Item> source =
+    void copiesMissingResizedAndOlderItems() {
+        SortedMap<String, TransferItem> source =
                 items(
-                        new Item("same", 5, 100),
-                        new Item("newer there", 5, 100),
-                        new Item("older there", 5, 100),
-                        new Item("other size", 5, 100),
-                        new Item("missing", 7, 100));
-        SortedMap<String, Item> target =
+                        new TransferItem("same", 5, 100),
+                        new TransferItem("newer there", 5, 100),
+                        new TransferItem("older there", 5, 100),
+                        new TransferItem("other size", 5, 100),
+                        new TransferItem("missing", 7, 100));
+        SortedMap<String, TransferItem> target =
                 items(
-                        new Item("same", 5, 100),
-                        new Item("newer there", 5, 101),
-                        new Item("older there", 5, 99),
-                        new Item("other size", 6, 200),
-                        new Item("surplus", 1, 1));
+                        new TransferItem("same", 5, 100),
+                        new TransferItem("newer there", 5, 101),
+                        new TransferItem("older there", 5, 99),
+                        new TransferItem("other size", 6, 200),
+                        new TransferItem("surplus", 1, 1));
         MirrorPlan plan = MirrorPlan.of(source, target);
         assertThat(plan.copies())
-                .extracting(Item::name)
+                .extracting(TransferItem::name)
                 .containsExactly("missing", "older there", "other size");
-        assertThat(plan.surplus()).extracting(Item::name).containsExactly("surplus");
+        assertThat(plan.surplus()).extracting(TransferItem::name).containsExactly("surplus");
         assertThat(plan.sameCount()).isEqualTo(2);
         assertThat(plan.copyBytes()).isEqualTo(17);
     }
 
-    private static SortedMap<String, Item> items(Item... items) {
-        SortedMap<String, Item> byName = new TreeMap<>();
-        for (Item item : items) {
+    private static SortedMap<String, TransferItem> items(TransferItem... items) {
+        SortedMap<String, TransferItem> byName = new TreeMap<>();
+        for (TransferItem item : items) {
             byName.put(item.name(), item);
         }
         return byName;

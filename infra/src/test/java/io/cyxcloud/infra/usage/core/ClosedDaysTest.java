@@ -6,7 +6,7 @@ import io.cyxcloud.events.usage.AccountKind;
 import io.cyxcloud.events.usage.AccountUsage;
 import io.cyxcloud.events.usage.Day;
 import io.cyxcloud.events.usage.UsageEvent.DayClosed;
-import io.cyxcloud.events.usage.UsageEvent.UsageStated;
+import io.cyxcloud.events.usage.UsageEvent.UsageRecorded;
 import io.cyxcloud.events.value.CommandId;
 import java.util.Map;
 import java.util.UUID;
@@ -18,7 +18,7 @@ class ClosedDaysTest {
     private final ClosedDays days = new ClosedDays(_ -> true);
 
     @Test
-    void ofTwoThatCloseADayTheFirstToEndHolds() {
+    void firstCompletedCloseWins() {
         days.apply(line(1, 10));
         days.apply(line(2, 20));
         days.apply(line(2, 21));
@@ -31,7 +31,7 @@ class ClosedDaysTest {
     }
 
     @Test
-    void aClosingThatWasCutOffIsNone() {
+    void ignoresInterruptedClose() {
         days.apply(line(1, 10));
         assertThat(days.last()).isEmpty();
         days.apply(line(2, 20));
@@ -40,8 +40,8 @@ class ClosedDaysTest {
         assertThat(days.statements().getFirst().lines()).containsExactly(usage(20));
     }
 
-    private static UsageStated line(int command, long byteHours) {
-        return new UsageStated(command(command), DAY, usage(byteHours));
+    private static UsageRecorded line(int command, long byteHours) {
+        return new UsageRecorded(command(command), DAY, usage(byteHours));
     }
 
     private static DayClosed end(int command, int lineCount) {

@@ -60,7 +60,7 @@ final class RandomUsage {
     private static final int NODES = 4;
     private static final int STEP_MS_MAX = 900_000;
 
-    record At(long atMs, Object event) {}
+    record TimedEvent(long atMs, Object event) {}
 
     /**
  * One account on one day.
@@ -89,8 +89,8 @@ final class RandomUsage {
     private long nowMs = FIRST.beginMs() - 2 * Day.LENGTH_MS;
     private long sequence;
 
-    final List<At> ofOwners = new ArrayList<>();
-    final List<List<At>> partitions = new ArrayList<>();
+    final List<TimedEvent> ownerEvents = new ArrayList<>();
+    final List<List<TimedEvent>> partitions = new ArrayList<>();
 
     RandomUsage(Random random) {
         this.random = random;
@@ -103,14 +103,14 @@ final class RandomUsage {
         }
         while (nowMs < FIRST.plus(DAYS + 1).beginMs()) {
             step();
-            pass(1 + random.nextInt(STEP_MS_MAX));
+            advance(1 + random.nextInt(STEP_MS_MAX));
         }
     }
 
     /**
  * Returns the expected statement of a full day.
  */
-    Statement statement(Day day) {
+    UsageStatement statement(Day day) {
         TreeMap<String, AccountUsage> lines = new TreeMap<>();
         sums.forEach((cell, sum) -> {
             long byteHours = sum.byteMs.divide(BigInteger.valueOf(3_600_000)).longValueExact();
@@ -121,29 +121,29 @@ final class RandomUsage {
                                 cell.kind, cell.account, byteHours, sum.requestCount, sum.bytes));
             }
         });
-        return new Statement(day, List.copyOf(lines.values()));
+        return new UsageStatement(day, List.copyOf(lines.values()));
     }
 
     /**
  * Interleaves the partitions randomly, keeping the order within each.
  */
-    List<At> interleaved(Random chance) {
-        List<List<At>> left = new ArrayList<>();
+    List<TimedEvent> interleaved(Random chance) {
+        List<List<TimedEvent>> remaining = new ArrayList<>();
         partitions.stream()
                 .filter(partition -> !partition.isEmpty())
-                .forEach(partition -> left.add(new ArrayList<>(partition.reversed())));
-        List<At> all = new ArrayList<>();
-        while (!left.isEmpty()) {
-            List<At> next = left.get(chance.nextInt(left.size()));
+                .forEach(partition -> remaining.add(new ArrayList<>(partition.reversed())));
+        List<TimedEvent> all = new ArrayList<>();
+        while (!remaining.isEmpty()) {
+            List<TimedEvent> next = remaining.get(chance.nextInt(remaining.size()));
             all.add(next.removeLast());
             if (next.isEmpty()) {
-                left.remove(next);
+                remaining.remove(next);
             }
         }
         return all;
     }
 
-    private void pass(long ms) {
+    private void advance(long ms) {
         long endMs = nowMs + ms;
         while (nowMs < endMs) {
             long untilMs = Math.min(endMs, Day.of(nowMs).plus(1).beginMs());
@@ -173,7 +173,7 @@ final class RandomUsage {
             case 0 -> bucket();
             case 1 -> node();
             case 2 -> request();
-            case 3 -> beat();
+            case 3 -> heartbeat();
             case 4, 5, 6, 7 -> shard();
             default -> object();
         }
@@ -181,17 +181,17 @@ final class RandomUsage {
 
     private void bucket() {
         String name = "b" + random.nextInt(3);
-        BucketId there = buckets.remove(name);
-        if (there != null) {
-            held.remove(there); // Incomplete uploads are deleted with their bucket.
-            add(new BucketDeleted(command(), name, there, new DeletionId(id()), nowMs));
+        BucketId existing = buckets.remove(name);
+        if (existing != null) {
+            held.remove(existing); // Incomplete uploads are deleted with their bucket.
+            add(new BucketDeleted(command(), name, existing, new DeletionId(id()), nowMs));
             return;
         }
-        BucketId made = new BucketId(id());
-        buckets.put(name, made);
-        held.put(made, new HashMap<>());
-        owners.put(made, "owner" + random.nextInt(2));
-        add(new BucketCreated(command(), name, made, owner(made), "", nowMs, false));
+        BucketId created = new BucketId(id());
+        buckets.put(name, created);
+        held.put(created, new HashMap<>());
+        owners.put(created, "owner" + random.nextInt(2));
+        add(new BucketCreated(command(), name, created, owner(created), "", nowMs, false));
     }
 
     private void node() {
@@ -240,7 +240,7 @@ final class RandomUsage {
                         ""));
     }
 
-    private void beat() {
+    private void heartbeat() {
         NodeId node = node(random.nextInt(NODES));
         int count = random.nextInt(3);
         Sum sum = sum(AccountKind.NODE, node.value());
@@ -415,14 +415,14 @@ final class RandomUsage {
     }
 
     private void add(int partition, Object event) {
-        partitions.get(partition).add(new At(nowMs, event));
+        partitions.get(partition).add(new TimedEvent(nowMs, event));
     }
 
     private void add(BucketEvent event) {
-        ofOwners.add(new At(nowMs, event));
+        ownerEvents.add(new TimedEvent(nowMs, event));
     }
 
     private void add(NodeEvent event) {
-        ofOwners.add(new At(nowMs, event));
+        ownerEvents.add(new TimedEvent(nowMs, event));
     }
 }

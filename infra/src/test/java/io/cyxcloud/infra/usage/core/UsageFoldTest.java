@@ -14,7 +14,7 @@ import io.cyxcloud.events.value.BucketId;
 import io.cyxcloud.events.value.Bytes;
 import io.cyxcloud.events.value.CommandId;
 import io.cyxcloud.events.value.DeletionId;
-import io.cyxcloud.infra.usage.core.RandomUsage.At;
+import io.cyxcloud.infra.usage.core.RandomUsage.TimedEvent;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class UsageFoldTest {
     private static final int LOGS = 20;
 
-    private static final class FewSizes implements Sizes {
+    private static final class InMemorySizes implements SizeStore {
         private final Map<Bytes, Long> sizes = new HashMap<>();
 
         @Override
@@ -44,36 +44,36 @@ class UsageFoldTest {
     private final Random random = new Random(seed);
 
     @Test
-    void anyOrderOfPartitionsAndAnyCutIntoDaysGivesWhatWasUsed() {
+    void matchesModelForAnyPartitionOrderAndDayRange() {
         for (int log = 0; log < LOGS; log++) {
             RandomUsage usage = new RandomUsage(random);
-            List<Statement> expected =
+            List<UsageStatement> expected =
                     IntStream.range(0, RandomUsage.DAYS)
                             .mapToObj(day -> usage.statement(RandomUsage.FIRST.plus(day)))
                             .toList();
             Day last = RandomUsage.FIRST.plus(RandomUsage.DAYS - 1);
-            assertThat(fold(usage, Days.of(RandomUsage.FIRST, last)))
+            assertThat(fold(usage, DayRange.of(RandomUsage.FIRST, last)))
                     .as("-Dseed=%d, log %d", seed, log)
                     .isEqualTo(expected);
-            for (Statement day : expected) {
-                assertThat(fold(usage, Days.of(day.day(), day.day())))
+            for (UsageStatement day : expected) {
+                assertThat(fold(usage, DayRange.of(day.day(), day.day())))
                         .as("-Dseed=%d, log %d", seed, log)
                         .containsExactly(day);
             }
         }
     }
 
-    private List<Statement> fold(RandomUsage usage, Days days) {
-        Buckets buckets = new Buckets();
-        NodeTimes nodes = new NodeTimes();
-        for (At at : usage.ofOwners) {
+    private List<UsageStatement> fold(RandomUsage usage, DayRange days) {
+        BucketOwnership buckets = new BucketOwnership();
+        NodeAvailability nodes = new NodeAvailability();
+        for (TimedEvent at : usage.ownerEvents) {
             switch (at.event()) {
                 case BucketEvent event -> buckets.apply(event, at.atMs());
                 case NodeEvent event -> nodes.apply(event, at.atMs());
                 default -> throw new AssertionError(at);
             }
         }
-        UsageFold fold = new UsageFold(days, buckets, nodes, new FewSizes());
+        UsageFold fold = new UsageFold(days, buckets, nodes, new InMemorySizes());
         usage.interleaved(random).forEach(at -> fold.apply(at.event(), at.atMs()));
         return fold.statements();
     }
@@ -82,8 +82,8 @@ class UsageFoldTest {
  * A DeleteBucket request is logged after its bucket is gone.
  */
     @Test
-    void aRequestCountsForWhoHadTheNameLast() {
-        Buckets buckets = new Buckets();
+    void billsRequestToLastOwnerOfBucketName() {
+        BucketOwnership buckets = new BucketOwnership();
         CommandId command = new CommandId(new UUID(0, 0));
         for (int i = 0; i < 2; i++) {
             BucketId bucket = new BucketId(new UUID(0, i));
@@ -92,8 +92,8 @@ class UsageFoldTest {
                     new BucketDeleted(command, "b", bucket, new DeletionId(new UUID(0, 0)), 0),
                     100L * i + 50);
         }
-        Days days = Days.of(Day.of(0), Day.of(0));
-        UsageFold fold = new UsageFold(days, buckets, new NodeTimes(), new FewSizes());
+        DayRange days = DayRange.of(Day.of(0), Day.of(0));
+        UsageFold fold = new UsageFold(days, buckets, new NodeAvailability(), new InMemorySizes());
         fold.apply(request(), 60);
         fold.apply(request(), 99);
         fold.apply(request(), 160);
@@ -107,12 +107,12 @@ class UsageFoldTest {
  * At certain sizes, a hash table resizes even when it is only accessed with existing keys.
  */
     @Test
-    void eachBucketCountsOnceHoweverManyThereAre() {
+    void countsEachBucketOnceForAnyBucketCount() {
         CommandId command = new CommandId(new UUID(0, 0));
-        Days days = Days.of(Day.of(0), Day.of(0));
+        DayRange days = DayRange.of(Day.of(0), Day.of(0));
         for (int count = 1; count <= 400; count++) {
-            Buckets buckets = new Buckets();
-            UsageFold fold = new UsageFold(days, buckets, new NodeTimes(), new FewSizes());
+            BucketOwnership buckets = new BucketOwnership();
+            UsageFold fold = new UsageFold(days, buckets, new NodeAvailability(), new InMemorySizes());
             for (int i = 0; i < count; i++) {
                 BucketId bucket = new BucketId(new UUID(0, 16L * i * i + i % 16));
                 buckets.apply(new BucketCreated(command, "b", bucket, "o", "", 0, false), i);

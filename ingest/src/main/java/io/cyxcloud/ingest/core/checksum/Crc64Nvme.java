@@ -19,7 +19,7 @@ public final class Crc64Nvme {
     private static final int FOLDED_BYTES = 16 << 10;
 
     private long register = -1L;
-    private int tabled;
+    private int tableBytes;
 
     /**
  * The folded bytes up to {@link #at}, or null while only the register is in use.
@@ -33,11 +33,11 @@ public final class Crc64Nvme {
  */
     public void update(ByteBuffer data) {
         int count = data.remaining();
-        if (folded != null || count > TABLE_BYTES_MAX - tabled) {
+        if (folded != null || count > TABLE_BYTES_MAX - tableBytes) {
             fold(data.duplicate());
             return;
         }
-        tabled += count;
+        tableBytes += count;
         if (data.hasArray()) {
             int from = data.arrayOffset() + data.position();
             register = CrcTables.update(register, data.array(), from, count);

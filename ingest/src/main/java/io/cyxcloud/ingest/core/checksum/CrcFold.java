@@ -76,22 +76,22 @@ final class CrcFold {
  */
     static byte[] unfold(byte[] bytes, int end) {
         int from = end - WINDOW_BYTES;
-        byte[] left = new byte[WINDOW_BYTES];
-        System.arraycopy(bytes, from, left, 0, WINDOW_BYTES);
+        byte[] message = new byte[WINDOW_BYTES];
+        System.arraycopy(bytes, from, message, 0, WINDOW_BYTES);
         for (int distance : DISTANCES) {
-            add(bytes, from, left, distance);
+            add(bytes, from, message, distance);
         }
-        return left;
+        return message;
     }
 
-    private static void add(byte[] bytes, int from, byte[] left, int distance) {
+    private static void add(byte[] bytes, int from, byte[] message, int distance) {
         int i = distance;
-        for (; i <= left.length - Long.BYTES; i += Long.BYTES) {
-            long sum = (long) LONGS.get(left, i) ^ (long) LONGS.get(bytes, from + i - distance);
-            LONGS.set(left, i, sum);
+        for (; i <= message.length - Long.BYTES; i += Long.BYTES) {
+            long sum = (long) LONGS.get(message, i) ^ (long) LONGS.get(bytes, from + i - distance);
+            LONGS.set(message, i, sum);
         }
-        for (; i < left.length; i++) {
-            left[i] ^= bytes[from + i - distance];
+        for (; i < message.length; i++) {
+            message[i] ^= bytes[from + i - distance];
         }
     }
 }

@@ -30,7 +30,7 @@ final class Md5LaneCompression {
     /**
  * The offset of each step's message word in the transposed message.
  */
-    private static final int[] WORD_AT = wordPlaces();
+    private static final int[] WORD_AT = wordOffsets();
 
     /**
  * Each step's constant, repeated in every lane.
@@ -55,8 +55,8 @@ final class Md5LaneCompression {
     private final int[] message = new int[BLOCK_WORDS * LANES];
     private final int[] state = new int[STATE_WORDS * LANES];
 
-    private static int[] wordPlaces() {
-        int[] places = new int[STEPS];
+    private static int[] wordOffsets() {
+        int[] offsets = new int[STEPS];
         for (int i = 0; i < STEPS; i++) {
             int word =
                     switch (i / 16) {
@@ -65,9 +65,9 @@ final class Md5LaneCompression {
                         case 2 -> 5 + 3 * i;
                         default -> 7 * i;
                     };
-            places[i] = word % BLOCK_WORDS * LANES;
+            offsets[i] = word % BLOCK_WORDS * LANES;
         }
-        return places;
+        return offsets;
     }
 
     private static int[] constants() {

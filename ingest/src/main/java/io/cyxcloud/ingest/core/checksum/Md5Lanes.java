@@ -18,7 +18,7 @@ public final class Md5Lanes {
                     && ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN;
 
     /**
- * The most messages that {@link #take} accepts: 16 with AVX-512, 8 with AVX2, 1 without the Vector API.
+ * The most messages that {@link #update} accepts: 16 with AVX-512, 8 with AVX2, 1 without the Vector API.
  */
     public static final int MESSAGES_MAX = VECTORS ? lanes() : 1;
 
@@ -52,30 +52,30 @@ public final class Md5Lanes {
  * Hashes runs of different messages into their states. Uses vectors while at least {@link #MESSAGES_MIN} runs have blocks remaining.
  * @param runs at most {@link #MESSAGES_MAX} runs
  */
-    public static void take(List<Run> runs) {
+    public static void update(List<Run> runs) {
         if (runs.size() > MESSAGES_MAX) {
             throw new IllegalArgumentException(
                     runs.size() + " messages exceed the " + MESSAGES_MAX + " lanes");
         }
         int done = 0;
-        List<Run> left = runs;
+        List<Run> remaining = runs;
         if (VECTORS && runs.size() >= MESSAGES_MIN) {
             Md5LaneCompression lanes = new Md5LaneCompression();
-            left = runs.stream().sorted(Comparator.comparingInt(run -> run.blocks)).toList();
-            while (left.size() >= MESSAGES_MIN) {
-                int shortest = left.getFirst().blocks;
-                together(lanes, left, done, shortest - done);
+            remaining = runs.stream().sorted(Comparator.comparingInt(run -> run.blocks)).toList();
+            while (remaining.size() >= MESSAGES_MIN) {
+                int shortest = remaining.getFirst().blocks;
+                compressTogether(lanes, remaining, done, shortest - done);
                 done = shortest;
-                left = left.subList(1, left.size());
+                remaining = remaining.subList(1, remaining.size());
             }
         }
-        for (Run run : left) {
-            int skipped = done * Md5State.BYTES_AT_ONCE;
-            run.state.take(run.in, run.from + skipped, run.blocks - done);
+        for (Run run : remaining) {
+            int skipped = done * Md5State.BLOCK_SIZE_BYTES;
+            run.state.update(run.in, run.from + skipped, run.blocks - done);
         }
     }
 
-    private static void together(Md5LaneCompression lanes, List<Run> runs, int done, int blocks) {
+    private static void compressTogether(Md5LaneCompression lanes, List<Run> runs, int done, int blocks) {
         if (blocks == 0) {
             return;
         }
@@ -87,9 +87,9 @@ public final class Md5Lanes {
             Run run = runs.get(i);
             states[i] = run.state.words;
             in[i] = run.in;
-            from[i] = run.from + done * Md5State.BYTES_AT_ONCE;
+            from[i] = run.from + done * Md5State.BLOCK_SIZE_BYTES;
         }
         lanes.compress(states, in, from, count, blocks);
-        runs.forEach(run -> run.state.taken(blocks));
+        runs.forEach(run -> run.state.addBlockCount(blocks));
     }
 }

@@ -10,9 +10,9 @@ import java.nio.ByteOrder;
  */
 public final class Md5State {
     /**
- * The block size of {@link #take}.
+ * The block size of {@link #update}.
  */
-    public static final int BYTES_AT_ONCE = BLOCK_BYTES;
+    public static final int BLOCK_SIZE_BYTES = BLOCK_BYTES;
 
     private static final int LENGTH_BYTES = Long.BYTES;
 
@@ -22,12 +22,12 @@ public final class Md5State {
     /**
  * Hashes {@code count} complete 64-byte blocks.
  */
-    public void take(byte[] in, int from, int count) {
+    public void update(byte[] in, int from, int count) {
         Md5Compression.compress(words, in, from, count);
-        taken(count);
+        addBlockCount(count);
     }
 
-    void taken(int count) {
+    void addBlockCount(int count) {
         blocks += count;
     }
 
@@ -36,15 +36,15 @@ public final class Md5State {
  * @param in holds the rest of the message, of any length
  */
     public byte[] digest(byte[] in, int from, int count) {
-        int whole = count / BLOCK_BYTES;
-        take(in, from, whole);
-        int rest = count - whole * BLOCK_BYTES;
+        int fullBlocks = count / BLOCK_BYTES;
+        update(in, from, fullBlocks);
+        int rest = count - fullBlocks * BLOCK_BYTES;
         long bits = (blocks * BLOCK_BYTES + rest) * Byte.SIZE;
         int padded = rest + 1 + LENGTH_BYTES <= BLOCK_BYTES ? BLOCK_BYTES : 2 * BLOCK_BYTES;
         ByteBuffer last =
                 ByteBuffer.allocate(padded)
                         .order(ByteOrder.LITTLE_ENDIAN)
-                        .put(in, from + whole * BLOCK_BYTES, rest)
+                        .put(in, from + fullBlocks * BLOCK_BYTES, rest)
                         .put((byte) 0x80)
                         .putLong(padded - LENGTH_BYTES, bits);
         Md5Compression.compress(words, last.array(), 0, padded / BLOCK_BYTES);

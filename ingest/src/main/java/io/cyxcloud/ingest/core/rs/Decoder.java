@@ -59,17 +59,17 @@ final class Decoder {
  * Returns the fewest available shards from which all wanted shards can be computed.
  */
     private BitSet sources(@Nullable MemorySegment[] shards, int[] wanted) {
-        BitSet there = new BitSet(shards.length);
+        BitSet available = new BitSet(shards.length);
         for (int index = 0; index < shards.length; index++) {
-            there.set(index, shards[index] != null);
+            available.set(index, shards[index] != null);
         }
         BitSet sources = new BitSet(shards.length);
         for (int index : wanted) {
             sources.or(
-                    family.sources(index, sources, there)
+                    family.sources(index, sources, available)
                             .orElseThrow(() ->
                                     new IllegalArgumentException(
-                                            "shard %d of %s cannot be reconstructed from %s".formatted(index, family.label(), there))));
+                                            "shard %d of %s cannot be reconstructed from %s".formatted(index, family.label(), available))));
         }
         return sources;
     }

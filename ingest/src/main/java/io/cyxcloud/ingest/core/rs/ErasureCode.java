@@ -1,6 +1,6 @@
 package io.cyxcloud.ingest.core.rs;
 
-import io.cyxcloud.events.value.AnyOf;
+import io.cyxcloud.events.value.ReedSolomonFamily;
 import io.cyxcloud.events.value.CodeFamily;
 import io.cyxcloud.events.value.LocalGroups;
 import java.lang.foreign.MemorySegment;
@@ -18,7 +18,7 @@ public sealed interface ErasureCode permits ReedSolomon, LocalReconstruction {
  */
     static ErasureCode of(CodeFamily family, Coder coder) {
         return switch (family) {
-            case AnyOf(int k, int m) -> ReedSolomon.of(k, m, coder);
+            case ReedSolomonFamily(int k, int m) -> ReedSolomon.of(k, m, coder);
             case LocalGroups shape -> LocalReconstruction.of(shape, coder);
         };
     }

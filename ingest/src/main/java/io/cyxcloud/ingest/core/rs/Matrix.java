@@ -102,7 +102,7 @@ final class Matrix {
             right[row][row] = 1;
         }
         for (int pivot = 0; pivot < size; pivot++) {
-            bringPivot(left, right, pivot);
+            swapInPivotRow(left, right, pivot);
             int scale = Galois.inverse(left[pivot][pivot] & 0xFF);
             scale(left[pivot], scale);
             scale(right[pivot], scale);
@@ -115,7 +115,7 @@ final class Matrix {
         return new Matrix(size, right);
     }
 
-    private static void bringPivot(byte[][] left, byte[][] right, int pivot) {
+    private static void swapInPivotRow(byte[][] left, byte[][] right, int pivot) {
         int row = pivot;
         while (row < left.length && left[row][pivot] == 0) {
             row++;

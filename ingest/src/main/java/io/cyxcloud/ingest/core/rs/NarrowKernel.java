@@ -76,7 +76,7 @@ final class NarrowKernel implements Kernel {
     private void multiplyRows(long[] inputs, long[] outputs, long bytes, boolean accumulate) {
         int last = outputs.length - 1;
         for (int row = 0; row <= last; row += ROWS) {
-            four(
+            multiplyFourRows(
                     inputs,
                     tables.address() + COLUMN_BYTES * columnCount * (row / ROWS),
                     outputs[row],
@@ -88,7 +88,7 @@ final class NarrowKernel implements Kernel {
         }
     }
 
-    private static void four(
+    private static void multiplyFourRows(
             long[] inputs,
             long tables,
             long output0,

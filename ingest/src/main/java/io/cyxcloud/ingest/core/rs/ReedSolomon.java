@@ -1,6 +1,6 @@
 package io.cyxcloud.ingest.core.rs;
 
-import io.cyxcloud.events.value.AnyOf;
+import io.cyxcloud.events.value.ReedSolomonFamily;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.stream.IntStream;
@@ -35,7 +35,7 @@ public final class ReedSolomon implements ErasureCode {
         Matrix vandermonde = Matrix.vandermonde(k + m, k);
         Matrix top = vandermonde.rows(IntStream.range(0, k).toArray());
         Matrix matrix = vandermonde.times(top.inverse());
-        this.decoder = new Decoder(new AnyOf(k, m), matrix, coder);
+        this.decoder = new Decoder(new ReedSolomonFamily(k, m), matrix, coder);
         Matrix bottom = matrix.rows(IntStream.range(k, k + m).toArray());
         this.parityRows = coder.prepare(Coefficients.of(bottom));
         this.updates =

@@ -45,7 +45,7 @@ final class ScalarMultiplication implements Multiplication {
         long wide = from + (length & -Long.BYTES);
         for (long at = from; at < wide; at += Long.BYTES) {
             long in = input.get(EIGHT, at);
-            output.set(EIGHT, at, output.get(EIGHT, at) ^ eight(table, in));
+            output.set(EIGHT, at, output.get(EIGHT, at) ^ multiplyEightBytes(table, in));
         }
         for (long at = wide; at < from + length; at++) {
             int in = input.get(ValueLayout.JAVA_BYTE, at) & 0xFF;
@@ -54,7 +54,7 @@ final class ScalarMultiplication implements Multiplication {
         }
     }
 
-    private static long eight(byte[] table, long in) {
+    private static long multiplyEightBytes(byte[] table, long in) {
         return (table[(int) in & 0xFF] & 0xFFL)
                 | (table[(int) (in >>> 8) & 0xFF] & 0xFFL) << 8
                 | (table[(int) (in >>> 16) & 0xFF] & 0xFFL) << 16

@@ -8,10 +8,10 @@ import java.lang.foreign.MemorySegment;
 final class Shards {
     private Shards() {}
 
-    static void requireCount(String what, MemorySegment[] segments, int count) {
+    static void requireCount(String role, MemorySegment[] segments, int count) {
         if (segments.length != count) {
             throw new IllegalArgumentException(
-                    "expected " + count + " " + what + " segments but got " + segments.length);
+                    "expected " + count + " " + role + " segments but got " + segments.length);
         }
     }
 

@@ -27,8 +27,8 @@ final class SlicedMultiplication implements Multiplication {
         }
         this.kernel = kernel;
         this.scalar = new ScalarMultiplication(coefficients);
-        int share = INPUT_SLICES_BYTES / coefficients.columnCount();
-        int rounded = share - share % SLICE_BYTES_MIN;
+        int bytesPerInput = INPUT_SLICES_BYTES / coefficients.columnCount();
+        int rounded = bytesPerInput - bytesPerInput % SLICE_BYTES_MIN;
         this.sliceBytes = Math.clamp(rounded, SLICE_BYTES_MIN, SLICE_BYTES_MAX);
     }
 
@@ -41,12 +41,12 @@ final class SlicedMultiplication implements Multiplication {
             boolean accumulate) {
         try {
             int step = kernel.stepBytes();
-            long whole = length - length % step;
-            runWhole(inputs, outputs, offset, whole, accumulate);
-            if (whole > 0 && whole < length && !accumulate) {
-                runWhole(inputs, outputs, offset + length - step, step, false);
+            long alignedBytes = length - length % step;
+            runAligned(inputs, outputs, offset, alignedBytes, accumulate);
+            if (alignedBytes > 0 && alignedBytes < length && !accumulate) {
+                runAligned(inputs, outputs, offset + length - step, step, false);
             } else {
-                scalar.run(inputs, outputs, offset + whole, length - whole, accumulate);
+                scalar.run(inputs, outputs, offset + alignedBytes, length - alignedBytes, accumulate);
             }
         } finally {
             Reference.reachabilityFence(inputs);
@@ -54,7 +54,7 @@ final class SlicedMultiplication implements Multiplication {
         }
     }
 
-    private void runWhole(
+    private void runAligned(
             MemorySegment[] inputs,
             MemorySegment[] outputs,
             long offset,

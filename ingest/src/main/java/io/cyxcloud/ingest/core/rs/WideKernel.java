@@ -114,7 +114,7 @@ final class WideKernel implements Kernel {
             // If fewer rows remain than a loop computes, the last row is repeated.
             int second = Math.min(row + 1, last);
             if (last - row < 2) {
-                two(
+                multiplyTwoRows(
                         inputs,
                         tables.address(row),
                         tables.address(second),
@@ -125,7 +125,7 @@ final class WideKernel implements Kernel {
             } else {
                 int third = Math.min(row + 2, last);
                 int fourth = Math.min(row + 3, last);
-                four(
+                multiplyFourRows(
                         inputs,
                         tables.address(row),
                         tables.address(second),
@@ -141,7 +141,7 @@ final class WideKernel implements Kernel {
         }
     }
 
-    private static void four(
+    private static void multiplyFourRows(
             long[] inputs,
             long table0,
             long table1,
@@ -294,7 +294,7 @@ final class WideKernel implements Kernel {
         }
     }
 
-    private static void two(
+    private static void multiplyTwoRows(
             long[] inputs, long table0, long table1, long output0, long output1, long bytes) {
         int grouped = inputs.length / GROUP_COLUMNS * GROUP_COLUMNS;
         for (long at = 0; at < bytes; at += STEP_BYTES) {

@@ -21,7 +21,7 @@ class Crc64NvmeTest {
     }
 
     @Test
-    void hasItsCatalogueValue() {
+    void matchesCatalogueCheckValue() {
         Crc64Nvme crc = new Crc64Nvme();
         crc.update(ByteBuffer.wrap("123456789".getBytes(StandardCharsets.US_ASCII)));
         assertThat(crc.value()).isEqualTo(0xAE8B14860A799888L);
@@ -29,7 +29,7 @@ class Crc64NvmeTest {
     }
 
     @Test
-    void anyCutsOfAnyMemoryGiveWhatBitsGive() {
+    void matchesBitwiseReferenceForAnySplitAndBufferType() {
         for (int length : LENGTHS) {
             compare(length);
         }
@@ -40,7 +40,7 @@ class Crc64NvmeTest {
     }
 
     @Test
-    void theDistancesAreOfAMultipleOfThePolynomial() {
+    void foldDistancesFormMultipleOfPolynomial() {
         long[] powers = CrcFoldSearch.powers(CrcFold.WINDOW_BYTES + 1);
         long sum = powers[CrcFold.WINDOW_BYTES];
         for (int distance : CrcFold.DISTANCES) {
@@ -52,7 +52,7 @@ class Crc64NvmeTest {
     }
 
     @Test
-    void theBytesBeforeARegisterLeadToIt() {
+    void preimageReproducesRegister() {
         long register = random.nextLong();
         byte[] before = new byte[8];
         ByteBuffer.wrap(before).order(ByteOrder.LITTLE_ENDIAN).putLong(CrcTables.before(register));

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
  * Verifies that scalar and vectorized hashing match the JDK's digests.
  */
 class Md5LanesTest {
-    private static final int STEP = Md5State.BYTES_AT_ONCE;
+    private static final int STEP = Md5State.BLOCK_SIZE_BYTES;
     private final long seed = Long.getLong("seed", System.nanoTime());
     private final Random random = new Random(seed);
 
@@ -22,7 +22,7 @@ class Md5LanesTest {
     }
 
     @Test
-    void messagesOfAnyLengthPadAsTheyShould() {
+    void padsMessagesOfAnyLength() {
         for (int length = 0; length < 4 * STEP; length++) {
             Message message = new Message(length);
             assertThat(message.state.digest(message.bytes, message.from, length))
@@ -32,7 +32,7 @@ class Md5LanesTest {
     }
 
     @Test
-    void lanesGiveTheJdksDigests() {
+    void lanesMatchJdkDigests() {
         for (int round = 0; round < 60; round++) {
             int count = 1 + random.nextInt(Md5Lanes.MESSAGES_MAX);
             List<Message> messages = new ArrayList<>();
@@ -41,7 +41,7 @@ class Md5LanesTest {
             }
             for (int passes = random.nextInt(4); passes >= 0; passes--) {
                 boolean last = passes == 0;
-                Md5Lanes.take(messages.stream().map(message -> message.run(last)).toList());
+                Md5Lanes.update(messages.stream().map(message -> message.run(last)).toList());
             }
             for (Message message : messages) {
                 assertThat(message.digest()).as("seed %d", seed).isEqualTo(message.expected());
@@ -57,7 +57,7 @@ class Md5LanesTest {
         final int length;
         final int from = random.nextInt(70);
         final byte[] bytes;
-        int taken;
+        int hashedBytes;
 
         Message(int length) {
             this.length = length;
@@ -66,15 +66,15 @@ class Md5LanesTest {
         }
 
         Md5Lanes.Run run(boolean all) {
-            int left = (length - taken) / STEP;
-            int blocks = all ? left : random.nextInt(left + 1);
-            Md5Lanes.Run run = new Md5Lanes.Run(state, bytes, from + taken, blocks);
-            taken += blocks * STEP;
+            int remainingBlocks = (length - hashedBytes) / STEP;
+            int blocks = all ? remainingBlocks : random.nextInt(remainingBlocks + 1);
+            Md5Lanes.Run run = new Md5Lanes.Run(state, bytes, from + hashedBytes, blocks);
+            hashedBytes += blocks * STEP;
             return run;
         }
 
         byte[] digest() {
-            return state.digest(bytes, from + taken, length - taken);
+            return state.digest(bytes, from + hashedBytes, length - hashedBytes);
         }
 
         byte[] expected() {

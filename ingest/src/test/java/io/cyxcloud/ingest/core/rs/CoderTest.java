@@ -25,7 +25,7 @@ class CoderTest {
     }
 
     @Test
-    void everyCoderIsScalar() {
+    void everyCoderMatchesScalarCoder() {
         for (Coder coder : Coders.available()) {
             compare(coder);
         }
@@ -85,10 +85,10 @@ class CoderTest {
     private MemorySegment segment(Arena arena, int size, int kind) {
         boolean heap = kind == 1 || (kind == 2 && random.nextBoolean());
         int shift = random.nextInt(64);
-        MemorySegment whole =
+        MemorySegment backing =
                 heap
                         ? MemorySegment.ofArray(new byte[size + shift])
                         : arena.allocate(size + shift, ValueLayout.JAVA_LONG.byteAlignment());
-        return whole.asSlice(shift, size);
+        return backing.asSlice(shift, size);
     }
 }

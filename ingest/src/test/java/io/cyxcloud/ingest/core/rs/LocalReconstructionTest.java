@@ -74,12 +74,12 @@ class LocalReconstructionTest {
 
     private static void assertRebuilds(
             LocalReconstruction code, MemorySegment[] shards, int[] missing) {
-        @Nullable MemorySegment[] there = Arrays.copyOf(shards, TOTAL);
+        @Nullable MemorySegment[] present = Arrays.copyOf(shards, TOTAL);
         for (int index : missing) {
-            there[index] = null;
+            present[index] = null;
         }
         MemorySegment[] outputs = segments(missing.length, (int) shards[0].byteSize());
-        code.reconstruct(there, missing, outputs);
+        code.reconstruct(present, missing, outputs);
         for (int i = 0; i < missing.length; i++) {
             assertThat(outputs[i].mismatch(shards[missing[i]]))
                     .as("%d of %s", missing[i], Arrays.toString(missing))
@@ -88,7 +88,7 @@ class LocalReconstructionTest {
     }
 
     @Test
-    void parityIsThatOfTheDefinition() {
+    void parityMatchesDefinition() {
         for (Coder coder : Coders.available()) {
             LocalReconstruction code = LocalReconstruction.of(SHAPE, coder);
             for (int bytes : new int[] {1, 63, 64, 65, 1000 + random.nextInt(5000), 70_001}) {
@@ -107,7 +107,7 @@ class LocalReconstructionTest {
     }
 
     @Test
-    void everyPatternOfUpToFourLossesIsRebuiltOrCannotBe() {
+    void rebuildsEveryRecoverablePatternOfUpToFourLosses() {
         LocalReconstruction code = LocalReconstruction.of(SHAPE, Coders.chosen());
         MemorySegment[] shards = encoded(code, 100);
         int[] rebuilt = new int[LOSSES_MAX + 1];
@@ -117,7 +117,7 @@ class LocalReconstructionTest {
                 continue;
             }
             int[] missing = BitSet.valueOf(new long[] {lost}).stream().toArray();
-            if (canBeMadeUpFor(missing)) {
+            if (isRecoverable(missing)) {
                 assertRebuilds(code, shards, missing);
                 rebuilt[count]++;
             } else {
@@ -132,7 +132,7 @@ class LocalReconstructionTest {
     /**
  * Each loss needs one equation. Each group has one equation, and two more span all data, so no code of this shape recovers more.
  */
-    private static boolean canBeMadeUpFor(int[] missing) {
+    private static boolean isRecoverable(int[] missing) {
         int[] lost = new int[3]; // losses in each group, then global parities
         for (int index : missing) {
             lost[index < 12 ? index / 6 : index < 14 ? index - 12 : 2]++;
@@ -141,19 +141,19 @@ class LocalReconstructionTest {
     }
 
     @Test
-    void aSingleLossReadsSixOthers() {
+    void singleLossNeedsOnlySixShards() {
         LocalReconstruction code = LocalReconstruction.of(SHAPE, Coders.chosen());
         MemorySegment[] shards = encoded(code, 300);
         for (int lost = 0; lost < 14; lost++) {
             int group = lost < 12 ? lost / 6 : lost - 12;
-            @Nullable MemorySegment[] there = new @Nullable MemorySegment[TOTAL];
+            @Nullable MemorySegment[] present = new @Nullable MemorySegment[TOTAL];
             for (int i = group * 6; i < group * 6 + 6; i++) {
-                there[i] = shards[i];
+                present[i] = shards[i];
             }
-            there[12 + group] = shards[12 + group];
-            there[lost] = null;
+            present[12 + group] = shards[12 + group];
+            present[lost] = null;
             MemorySegment[] output = segments(1, 300);
-            code.reconstruct(there, new int[] {lost}, output);
+            code.reconstruct(present, new int[] {lost}, output);
             assertThat(output[0].mismatch(shards[lost])).as("%d", lost).isEqualTo(-1);
         }
     }
@@ -176,7 +176,7 @@ class LocalReconstructionTest {
  * 15 is the largest group size that the field elements allow.
  */
     @Test
-    void otherGroupSizes() {
+    void supportsSmallestAndLargestGroupSize() {
         for (int size : new int[] {3, 15}) {
             LocalGroups shape = new LocalGroups(2 * size, 2, 2);
             LocalReconstruction code = LocalReconstruction.of(shape, Coder.scalar());
@@ -189,14 +189,14 @@ class LocalReconstructionTest {
                     Arrays.copyOf(shards, 2 * size), Arrays.copyOfRange(shards, 2 * size, total));
             for (int round = 0; round < 300; round++) {
                 int[] missing = random.ints(0, total).distinct().limit(4).sorted().toArray();
-                BitSet left = new BitSet();
-                left.set(0, total);
-                Arrays.stream(missing).forEach(left::clear);
-                if (shape.isDecodable(left)) {
-                    @Nullable MemorySegment[] there = Arrays.copyOf(shards, total);
-                    Arrays.stream(missing).forEach(index -> there[index] = null);
+                BitSet available = new BitSet();
+                available.set(0, total);
+                Arrays.stream(missing).forEach(available::clear);
+                if (shape.isDecodable(available)) {
+                    @Nullable MemorySegment[] present = Arrays.copyOf(shards, total);
+                    Arrays.stream(missing).forEach(index -> present[index] = null);
                     MemorySegment[] outputs = segments(4, 8);
-                    code.reconstruct(there, missing, outputs);
+                    code.reconstruct(present, missing, outputs);
                     for (int i = 0; i < 4; i++) {
                         assertThat(outputs[i].mismatch(shards[missing[i]])).isEqualTo(-1);
                     }

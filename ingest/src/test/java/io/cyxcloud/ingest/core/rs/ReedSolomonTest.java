@@ -36,15 +36,15 @@ class ReedSolomonTest {
     }
 
     @Test
-    void parityIsBackblazes() throws IOException, NoSuchAlgorithmException {
+    void parityMatchesBackblaze() throws IOException, NoSuchAlgorithmException {
         for (Coder coder : Coders.available()) {
             for (JsonNode vector : vectors()) {
-                assertBackblazes(vector, coder);
+                assertMatchesBackblaze(vector, coder);
             }
         }
     }
 
-    private void assertBackblazes(JsonNode vector, Coder coder) throws NoSuchAlgorithmException {
+    private void assertMatchesBackblaze(JsonNode vector, Coder coder) throws NoSuchAlgorithmException {
         MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
         int k = vector.get("k").asInt();
         int m = vector.get("m").asInt();
@@ -65,7 +65,7 @@ class ReedSolomonTest {
     }
 
     @Test
-    void everyPatternOfSmallCodes() {
+    void rebuildsEveryPatternOfSmallCodes() {
         for (Coder coder : Coders.available()) {
             everyPattern(1, 1, 100, coder);
             everyPattern(4, 2, 130, coder);
@@ -76,7 +76,7 @@ class ReedSolomonTest {
     }
 
     @Test
-    void randomPatternsOfLargeCodes() {
+    void rebuildsRandomPatternsOfLargeCodes() {
         int[][] codes = {{8, 4}, {17, 3}, {20, 9}, {32, 32}, {128, 20}, {251, 5}, {1, 255}};
         for (int[] code : codes) {
             ReedSolomon rs = code(code[0], code[1]);
@@ -91,7 +91,7 @@ class ReedSolomonTest {
     }
 
     @Test
-    void onlyWhatIsWantedIsMade() {
+    void reconstructsOnlyWantedShards() {
         ReedSolomon rs = code(10, 4);
         MemorySegment[] shards = encoded(rs, 1000);
         assertRebuilds(rs, shards, new int[] {0, 3, 11, 13}, new int[] {3});
@@ -100,7 +100,7 @@ class ReedSolomonTest {
     }
 
     @Test
-    void updateEqualsEncodingAgain() {
+    void updateMatchesReencoding() {
         ReedSolomon rs = code(7, 3);
         int size = 5000 + random.nextInt(200);
         MemorySegment[] shards = encoded(rs, size);
@@ -121,7 +121,7 @@ class ReedSolomonTest {
     }
 
     @Test
-    void verifySeesOneWrongBitAnywhere() {
+    void verifyDetectsAnySingleBitError() {
         ReedSolomon rs = code(4, 2);
         int size = 150_000;
         MemorySegment[] shards = encoded(rs, size);
@@ -137,7 +137,7 @@ class ReedSolomonTest {
     }
 
     @Test
-    void refusesWhatCannotBe() {
+    void rejectsInvalidArguments() {
         assertThatThrownBy(() -> code(0, 1)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> code(200, 57)).isInstanceOf(IllegalArgumentException.class);
         ReedSolomon rs = code(2, 1);
@@ -227,7 +227,7 @@ class ReedSolomonTest {
  */
     private MemorySegment[] segments(int count, int size) {
         boolean heap = random.nextBoolean();
-        MemorySegment outside =
+        MemorySegment offHeap =
                 heap ? MemorySegment.NULL : Arena.ofAuto().allocate((long) count * size);
         MemorySegment[] segments = new MemorySegment[count];
         Arrays.setAll(
@@ -235,7 +235,7 @@ class ReedSolomonTest {
                 i ->
                         heap
                                 ? MemorySegment.ofArray(new byte[size])
-                                : outside.asSlice((long) i * size, size));
+                                : offHeap.asSlice((long) i * size, size));
         return segments;
     }
 

@@ -7,14 +7,14 @@ import io.cyxcloud.events.bucket.BucketCommand.ConfigureBucket;
 import io.cyxcloud.events.bucket.BucketCommand.ConfirmBucketRules;
 import io.cyxcloud.events.bucket.BucketCommand.CreateBucket;
 import io.cyxcloud.events.bucket.BucketCommand.FinishBucketDeletion;
-import io.cyxcloud.events.bucket.BucketCommand.OfBucket;
+import io.cyxcloud.events.bucket.BucketCommand.ForExistingBucket;
 import io.cyxcloud.events.bucket.BucketCommand.SetBucketVersioning;
 import io.cyxcloud.events.bucket.BucketCommand.SetObjectLock;
 import io.cyxcloud.events.bucket.BucketEvent;
 import io.cyxcloud.events.bucket.BucketEvent.BucketConfigured;
 import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
 import io.cyxcloud.events.bucket.BucketEvent.BucketDeleted;
-import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionBegun;
+import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionStarted;
 import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionCancelled;
 import io.cyxcloud.events.bucket.BucketEvent.BucketRulesAnnounced;
 import io.cyxcloud.events.bucket.BucketEvent.BucketRulesChanged;
@@ -75,9 +75,9 @@ public final class BucketDecider {
         if (row.lastCommand().equals(command.commandId())) {
             return Decision.reply(new BucketDone(row));
         }
-        if (command instanceof OfBucket meant
-                && meant.bucket() != null
-                && !meant.bucket().equals(row.bucket())) {
+        if (command instanceof ForExistingBucket targeted
+                && targeted.bucket() != null
+                && !targeted.bucket().equals(row.bucket())) {
             return rejected(Rejection.NO_SUCH_BUCKET, command.name() + " now refers to a different bucket");
         }
         return switch (command) {
@@ -101,7 +101,7 @@ public final class BucketDecider {
             case BeginBucketDeletion begin ->
                     accepted(
                             row,
-                            new BucketDeletionBegun(
+                            new BucketDeletionStarted(
                                     begin.commandId(),
                                     row.name(),
                                     row.bucket(),
@@ -143,7 +143,7 @@ public final class BucketDecider {
 
     private static Decision<BucketEvent, BucketReply> configure(
             BucketRow row, ConfigureBucket configure) {
-        CommandId after = configure.after();
+        CommandId after = configure.expectedLastCommand();
         if (after != null && !after.equals(row.lastCommand())) {
             return rejected(
                     Rejection.PRECONDITION_FAILED, "the bucket was changed by another command");
@@ -162,30 +162,30 @@ public final class BucketDecider {
                         configure.setting(),
                         document,
                         configure.atMs());
-        if (!isToldToObjects(configure.setting())) {
+        if (!isBroadcastToObjectPartitions(configure.setting())) {
             return accepted(row, configured);
         }
-        BucketRules now = row.rules();
+        BucketRules current = row.rules();
         return accepted(
                 row,
                 configured,
                 rulesChanged(
                         row,
                         configure.commandId(),
-                        now.versioning(),
-                        now.objectLock(),
-                        now.defaultRetention(),
+                        current.versioning(),
+                        current.objectLock(),
+                        current.defaultRetention(),
                         configure.atMs()));
     }
 
-    private static boolean isToldToObjects(BucketSetting setting) {
+    private static boolean isBroadcastToObjectPartitions(BucketSetting setting) {
         return setting == BucketSetting.LIFECYCLE || setting == BucketSetting.NOTIFICATION;
     }
 
     private static Decision<BucketEvent, BucketReply> setVersioning(
             BucketRow row, SetBucketVersioning set) {
-        BucketRules now = row.rules();
-        if (set.versioning() == now.versioning()) {
+        BucketRules current = row.rules();
+        if (set.versioning() == current.versioning()) {
             return Decision.reply(new BucketDone(row));
         }
         return switch (set.versioning()) {
@@ -194,7 +194,7 @@ public final class BucketDecider {
                             Rejection.INVALID_BUCKET_STATE,
                             "versioning can be suspended but not removed");
             case SUSPENDED ->
-                    now.objectLock()
+                    current.objectLock()
                             ? rejected(
                                     Rejection.INVALID_BUCKET_STATE,
                                     "versioning cannot be suspended while object lock is enabled")
@@ -210,28 +210,28 @@ public final class BucketDecider {
                             row,
                             set.commandId(),
                             set.versioning(),
-                            now.objectLock(),
-                            now.defaultRetention(),
+                            current.objectLock(),
+                            current.defaultRetention(),
                             set.atMs());
         };
     }
 
     private static Decision<BucketEvent, BucketReply> setObjectLock(
             BucketRow row, SetObjectLock set) {
-        BucketRules now = row.rules();
-        if (now.versioning() != BucketVersioning.ENABLED) {
+        BucketRules current = row.rules();
+        if (current.versioning() != BucketVersioning.ENABLED) {
             return rejected(
                     Rejection.INVALID_BUCKET_STATE,
                     "versioning must be enabled on the bucket to apply object lock");
         }
         boolean same =
-                now.objectLock() && Objects.equals(now.defaultRetention(), set.defaultRetention());
+                current.objectLock() && Objects.equals(current.defaultRetention(), set.defaultRetention());
         return same
                 ? Decision.reply(new BucketDone(row))
                 : changed(
                         row,
                         set.commandId(),
-                        now.versioning(),
+                        current.versioning(),
                         true,
                         set.defaultRetention(),
                         set.atMs());
@@ -298,7 +298,7 @@ public final class BucketDecider {
                 row.name() + ": this deletion was superseded or cancelled");
     }
 
-    private static Decision<BucketEvent, BucketReply> rejected(Rejection why, String detail) {
-        return Decision.reply(new BucketRejected(why, detail));
+    private static Decision<BucketEvent, BucketReply> rejected(Rejection reason, String detail) {
+        return Decision.reply(new BucketRejected(reason, detail));
     }
 }

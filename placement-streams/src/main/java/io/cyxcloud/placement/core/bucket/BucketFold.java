@@ -4,7 +4,7 @@ import io.cyxcloud.events.bucket.BucketEvent;
 import io.cyxcloud.events.bucket.BucketEvent.BucketConfigured;
 import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
 import io.cyxcloud.events.bucket.BucketEvent.BucketDeleted;
-import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionBegun;
+import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionStarted;
 import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionCancelled;
 import io.cyxcloud.events.bucket.BucketEvent.BucketRulesAnnounced;
 import io.cyxcloud.events.bucket.BucketEvent.BucketRulesChanged;
@@ -47,38 +47,38 @@ public final class BucketFold {
                                     created.commandId(),
                                     created.objectLock() ? LOCKED : BucketRules.NONE,
                                     0));
-            case BucketDeletionBegun begun ->
+            case BucketDeletionStarted begun ->
                     Optional.of(
                             with(
-                                    present(row, event),
+                                    requireRow(row, event),
                                     new BucketDeleting(begun.deletion(), begun.atMs()),
                                     begun.commandId()));
             case BucketDeletionCancelled cancelled ->
                     Optional.of(
-                            with(present(row, event), new BucketActive(), cancelled.commandId()));
+                            with(requireRow(row, event), new BucketActive(), cancelled.commandId()));
             case BucketDeleted _ -> Optional.empty();
             case BucketConfigured configured -> {
-                BucketRow before = present(row, event);
+                BucketRow before = requireRow(row, event);
                 yield Optional.of(with(before, before.state(), configured.commandId()));
             }
             case BucketRulesChanged changed ->
                     Optional.of(
                             with(
-                                    present(row, event),
+                                    requireRow(row, event),
                                     changed.rules(),
-                                    present(row, event).announcedRevision(),
+                                    requireRow(row, event).announcedRevision(),
                                     changed.commandId()));
             case BucketRulesAnnounced announced ->
                     Optional.of(
                             with(
-                                    present(row, event),
-                                    present(row, event).rules(),
+                                    requireRow(row, event),
+                                    requireRow(row, event).rules(),
                                     announced.revision(),
                                     announced.commandId()));
         };
     }
 
-    private static BucketRow present(@Nullable BucketRow row, BucketEvent event) {
+    private static BucketRow requireRow(@Nullable BucketRow row, BucketEvent event) {
         if (row == null) {
             throw new IllegalStateException("event for a nonexistent bucket: " + event);
         }

@@ -2,7 +2,7 @@ package io.cyxcloud.placement.core.chunk;
 
 import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
-import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveOrdered;
+import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveRequested;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardRedirected;
 import io.cyxcloud.events.chunk.PlacementEvent.StreamAbandoned;
 import io.cyxcloud.events.chunk.ShardEvent;
@@ -54,7 +54,7 @@ public final class ChunkFold {
                         holders,
                         row.storedMax(),
                         row.released(),
-                        row.told(),
+                        row.emittedHealth(),
                         row.overdue(),
                         row.move());
             }
@@ -63,7 +63,7 @@ public final class ChunkFold {
                 List<ShardHolder> holders = assign(row.holders(), index, moved.from(), false);
                 yield row.withHolders(assign(holders, index, moved.to(), true));
             }
-            case ShardMoveOrdered moved -> {
+            case ShardMoveRequested moved -> {
                 int index = moved.shard().index();
                 List<ShardHolder> holders = assign(row.holders(), index, moved.from(), false);
                 yield row.withHolders(assign(holders, index, moved.to(), true))
@@ -78,13 +78,13 @@ public final class ChunkFold {
  */
     public static ChunkRow apply(ChunkRow row, ShardEvent event) {
         if (row.released() && event instanceof ShardDeleted) {
-            List<ShardHolder> left =
+            List<ShardHolder> remaining =
                     row.holders().stream()
                             .filter(holder ->
                                     holder.index() != event.shard().index()
                                             || !holder.node().equals(event.node()))
                             .toList();
-            return row.withHolders(left);
+            return row.withHolders(remaining);
         }
         if (event instanceof ShardRetired && !mayRetire(row, event)) {
             return row;
@@ -105,22 +105,22 @@ public final class ChunkFold {
                 new ChunkRow(
                         row.shape(),
                         holders,
-                        Math.max(row.storedMax(), ChunkCensus.stored(holders).cardinality()),
+                        Math.max(row.storedMax(), ChunkHealthEvaluator.stored(holders).cardinality()),
                         row.released(),
-                        row.told(),
+                        row.emittedHealth(),
                         row.overdue(),
                         row.move());
-        return after.overdue() ? checked(after) : after;
+        return after.overdue() ? evaluateOverdue(after) : after;
     }
 
     /**
  * Updates the overdue flag of a committed chunk whose shards have had time to be acknowledged.
  */
-    public static ChunkRow checked(ChunkRow row) {
+    public static ChunkRow evaluateOverdue(ChunkRow row) {
         if (row.shape() == null || row.released()) {
             return row;
         }
-        return row.withOverdue(!ChunkCensus.hasQuorum(row) || !ChunkCensus.unseen(row).isEmpty());
+        return row.withOverdue(!ChunkHealthEvaluator.hasQuorum(row) || !ChunkHealthEvaluator.unreportedShards(row).isEmpty());
     }
 
     /**

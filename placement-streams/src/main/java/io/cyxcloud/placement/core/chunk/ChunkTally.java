@@ -16,14 +16,14 @@ import java.util.Map;
 public final class ChunkTally {
     private static final Comparator<ChunkCount> ORDER =
             Comparator.comparing(ChunkCount::storageClass)
-                    .thenComparing(Comparator.comparingInt(ChunkCount::leftCount).reversed())
+                    .thenComparing(Comparator.comparingInt(ChunkCount::availableCount).reversed())
                     .thenComparing(ChunkCount::settling)
                     .thenComparingInt(ChunkCount::lossesSurvived);
 
-    private record Alike(
+    private record CountKey(
             String storageClass,
             int shardCount,
-            int leftCount,
+            int availableCount,
             int lossesSurvived,
             boolean settling) {}
 
@@ -33,30 +33,30 @@ public final class ChunkTally {
         }
     }
 
-    private final Map<Alike, Sum> sums = new HashMap<>();
+    private final Map<CountKey, Sum> sums = new HashMap<>();
 
     /**
  * Counts a chunk, unless it is not yet placed or is released.
  */
-    public void add(ChunkRow row, NodesAway away) {
+    public void add(ChunkRow row, UnavailableNodes unavailable) {
         ChunkShape shape = row.shape();
         if (shape == null || row.released()) {
             return;
         }
         RedundancyScheme scheme = shape.scheme();
-        ChunkHealth health = ChunkCensus.health(row, away);
-        boolean whole = health.leftCount() == scheme.totalShards();
-        boolean counts = ChunkCensus.hasQuorum(row) || row.overdue();
-        Alike alike =
-                new Alike(
+        ChunkHealth health = ChunkHealthEvaluator.health(row, unavailable);
+        boolean fullyRedundant = health.availableCount() == scheme.totalShards();
+        boolean counts = ChunkHealthEvaluator.hasQuorum(row) || row.overdue();
+        CountKey key =
+                new CountKey(
                         shape.storageClass(),
                         scheme.totalShards(),
-                        health.leftCount(),
-                        whole
+                        health.availableCount(),
+                        fullyRedundant
                                 ? scheme.lossesSurvivedByAny(scheme.totalShards())
-                                : scheme.lossesSurvived(ChunkCensus.left(row, away)),
-                        !whole && !(counts && !health.missing().isEmpty()));
-        sums.merge(alike, new Sum(1, shape.lengthBytes()), Sum::plus);
+                                : scheme.lossesSurvived(ChunkHealthEvaluator.availableShards(row, unavailable)),
+                        !fullyRedundant && !(counts && !health.missing().isEmpty()));
+        sums.merge(key, new Sum(1, shape.lengthBytes()), Sum::plus);
     }
 
     /**
@@ -65,13 +65,13 @@ public final class ChunkTally {
     public List<ChunkCount> counts() {
         return sums.entrySet().stream()
                 .map(entry -> {
-                    Alike alike = entry.getKey();
+                    CountKey key = entry.getKey();
                     return new ChunkCount(
-                            alike.storageClass(),
-                            alike.shardCount(),
-                            alike.leftCount(),
-                            alike.lossesSurvived(),
-                            alike.settling(),
+                            key.storageClass(),
+                            key.shardCount(),
+                            key.availableCount(),
+                            key.lossesSurvived(),
+                            key.settling(),
                             entry.getValue().chunks(),
                             entry.getValue().bytes());
                 })

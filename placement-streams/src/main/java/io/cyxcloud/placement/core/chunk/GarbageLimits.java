@@ -7,17 +7,17 @@ import io.cyxcloud.events.value.StreamManifest;
  * @param horizonMs the history window: the time from a stream's release to the deletion of its shards
  * @param unplacedMs the time from a shard's acknowledgement to its deletion if its stream is never placed; must exceed the longest lease of a writer
  * @param checkAfterMs the time from a placement to the check that the stream is committed and durable; must exceed the longest push, or in-flight shards are rebuilt
- * @param announceEveryMs how often an object partition emits its watermark
+ * @param watermarkIntervalMs how often an object partition emits its watermark
  * @param resendAfterMs the initial backoff before unconfirmed delete commands are resent; doubles with each attempt, up to a day
- * @param rememberedMs how long the row of a fully deleted stream is kept, so that late shards are deleted too
+ * @param tombstoneRetentionMs how long the row of a fully deleted stream is kept, so that late shards are deleted too
  */
 public record GarbageLimits(
         long horizonMs,
         long unplacedMs,
         long checkAfterMs,
-        long announceEveryMs,
+        long watermarkIntervalMs,
         long resendAfterMs,
-        long rememberedMs) {
+        long tombstoneRetentionMs) {
     private static final long SECOND = 1_000;
     private static final long MINUTE = 60 * SECOND;
     private static final long HOUR = 60 * MINUTE;
@@ -37,9 +37,9 @@ public record GarbageLimits(
         if (horizonMs < 0
                 || unplacedMs < 1
                 || checkAfterMs < 1
-                || announceEveryMs < 1
+                || watermarkIntervalMs < 1
                 || resendAfterMs < 1
-                || rememberedMs < 1) {
+                || tombstoneRetentionMs < 1) {
             throw new IllegalArgumentException("expected positive times: " + this);
         }
     }
@@ -59,10 +59,10 @@ public record GarbageLimits(
 
     /**
  * Returns the backoff between one round of delete commands and the next.
- * @param tellingCount the number of consecutive earlier rounds
+ * @param deleteAttempts the number of consecutive earlier rounds
  */
-    long resendAfterMs(int tellingCount) {
-        int doublings = Math.min(tellingCount, 30); // one second doubled 30 times is 34 years
+    long resendAfterMs(int deleteAttempts) {
+        int doublings = Math.min(deleteAttempts, 30); // one second doubled 30 times is 34 years
         return Math.max(resendAfterMs, Math.min(RESEND_MS_MAX, resendAfterMs << doublings));
     }
 }

@@ -1,7 +1,7 @@
 package io.cyxcloud.placement.core.chunk;
 
 import io.cyxcloud.events.chunk.StreamEvent;
-import io.cyxcloud.events.chunk.StreamEvent.ObjectsFolded;
+import io.cyxcloud.events.chunk.StreamEvent.ObjectWatermark;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReferenced;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReleased;
 import java.util.UUID;
@@ -34,7 +34,7 @@ public record ReferenceChecksum(long offset, long atMs, long firstHash, long sum
     }
 
     /** Returns a 64-bit hash of the event's kind, stream, owner, command offset and time. */
-    public static long hash(StreamEvent.OfStream event) {
+    public static long hash(StreamEvent.ForStream event) {
         long hash = mix(mix(mix(event.offset()) ^ event.atMs()), event.stream().value());
         return switch (event) {
             case StreamReferenced referenced -> mix(hash + 1, referenced.owner().value());
@@ -43,7 +43,7 @@ public record ReferenceChecksum(long offset, long atMs, long firstHash, long sum
         };
     }
 
-    public ReferenceChecksum add(StreamEvent.OfStream event) {
+    public ReferenceChecksum add(StreamEvent.ForStream event) {
         long hash = hash(event);
         if (event.offset() > offset) {
             return new ReferenceChecksum(event.offset(), event.atMs(), hash, sum, sum + hash);
@@ -55,12 +55,12 @@ public record ReferenceChecksum(long offset, long atMs, long firstHash, long sum
         return new ReferenceChecksum(offset, atMs, firstHash, sumBefore, base + hash);
     }
 
-    public Comparison compare(ObjectsFolded watermark) {
-        if (watermark.offset() == ObjectsFolded.NO_CHECKSUM) {
+    public Comparison compare(ObjectWatermark watermark) {
+        if (watermark.offset() == ObjectWatermark.NO_CHECKSUM) {
             return Comparison.MATCHES;
         }
         // an earlier offset with a later time means that offsets were reused
-        if (watermark.offset() < offset && watermark.upToMs() <= atMs) {
+        if (watermark.offset() < offset && watermark.watermarkMs() <= atMs) {
             return Comparison.OUTDATED;
         }
         return watermark.checksum() == sum ? Comparison.MATCHES : Comparison.DIFFERS;

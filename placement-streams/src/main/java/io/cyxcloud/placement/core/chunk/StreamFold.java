@@ -40,16 +40,16 @@ public final class StreamFold {
         /**
  * Scan the chunks and send delete commands for all shards whose deletion is unconfirmed.
  */
-        WALK,
+        DELETE,
         /**
  * Remove the stream's row.
  */
-        FORGET
+        REMOVE_ROW
     }
 
     private StreamFold() {}
 
-    public static StreamRow apply(StreamRow row, StreamEvent.OfStream event, GarbageLimits limits) {
+    public static StreamRow apply(StreamRow row, StreamEvent.ForStream event, GarbageLimits limits) {
         List<SourcePosition> sources = new ArrayList<>();
         for (SourcePosition source : row.sources()) {
             if (source.partition() != event.partition()) {
@@ -60,7 +60,7 @@ public final class StreamFold {
         }
         sources.add(new SourcePosition(event.partition(), event.offset()));
         sources.sort(Comparator.comparingInt(SourcePosition::partition));
-        return armed(
+        return withNextDueTime(
                 switch (event) {
                     case StreamReferenced referenced ->
                             new StreamRow(
@@ -77,7 +77,7 @@ public final class StreamFold {
                                     row.nextChunk(),
                                     row.dueMs(),
                                     row.nodes(),
-                                    row.tellingCount());
+                                    row.deleteRoundCount());
                     case StreamReleased released -> {
                         StreamRow after =
                                 new StreamRow(
@@ -92,7 +92,7 @@ public final class StreamFold {
                                         row.nextChunk(),
                                         row.dueMs(),
                                         row.nodes(),
-                                        row.tellingCount());
+                                        row.deleteRoundCount());
                         yield released.erased() ? erased(after) : after;
                     }
                 },
@@ -104,7 +104,7 @@ public final class StreamFold {
  */
     private static StreamRow erased(StreamRow row) {
         return row.phase() == StreamPhase.KEPT && row.owners().isEmpty()
-                ? walking(row, StreamPhase.RELEASED, 0, 0, row.nodes(), 0)
+                ? withDeletionState(row, StreamPhase.RELEASED, 0, 0, row.nodes(), 0)
                 : row;
     }
 
@@ -141,7 +141,7 @@ public final class StreamFold {
         if (row.placed() && row.leaseEndMs() >= placed.leaseEndMs() && toBeChecked) {
             return row;
         }
-        return armed(
+        return withNextDueTime(
                 new StreamRow(
                         row.owners(),
                         row.sources(),
@@ -156,7 +156,7 @@ public final class StreamFold {
                         row.nextChunk(),
                         row.dueMs(),
                         row.nodes(),
-                        row.tellingCount()),
+                        row.deleteRoundCount()),
                 limits);
     }
 
@@ -164,7 +164,7 @@ public final class StreamFold {
  * Returns the row for a stream that is known only from a shard event.
  */
     public static StreamRow unplaced(long atMs, GarbageLimits limits) {
-        return armed(
+        return withNextDueTime(
                 new StreamRow(
                         List.of(),
                         List.of(),
@@ -184,7 +184,7 @@ public final class StreamFold {
     /**
  * Returns whether the stream is being deleted or is already deleted, and has no owner.
  */
-    public static boolean isGoing(StreamRow row) {
+    public static boolean isBeingDeleted(StreamRow row) {
         return row.phase() != StreamPhase.KEPT && row.owners().isEmpty();
     }
 
@@ -192,16 +192,16 @@ public final class StreamFold {
  * Returns the action that is due at {@code nowMs}.
  */
     public static Due due(StreamRow row, long nowMs, GarbageLimits limits) {
-        if (row.phase() != StreamPhase.KEPT && !isGoing(row)) {
+        if (row.phase() != StreamPhase.KEPT && !isBeingDeleted(row)) {
             return Due.NOTHING; // referenced again after its release, so keep the remaining shards
         }
         return switch (row.phase()) {
-            case RELEASED -> row.dueMs() <= nowMs ? Due.WALK : Due.NOTHING;
-            case GONE -> row.dueMs() <= nowMs ? Due.FORGET : Due.NOTHING;
+            case RELEASED -> row.dueMs() <= nowMs ? Due.DELETE : Due.NOTHING;
+            case GONE -> row.dueMs() <= nowMs ? Due.REMOVE_ROW : Due.NOTHING;
             case KEPT -> {
                 long endMs = row.owners().isEmpty() ? keptUntilMs(row, limits) : 0;
                 if (endMs > 0 && endMs <= nowMs) {
-                    yield Due.WALK;
+                    yield Due.DELETE;
                 }
                 boolean committed = !row.sources().isEmpty(); // also checked if released, because it is readable during the history window
                 yield committed && row.checkMs() > 0 && row.checkMs() <= nowMs
@@ -214,8 +214,8 @@ public final class StreamFold {
     /**
  * Returns the row after {@link Due#NOTHING} or {@link Due#CHECK}.
  */
-    public static StreamRow looked(StreamRow row, long nowMs, GarbageLimits limits) {
-        return armed(
+    public static StreamRow afterCheck(StreamRow row, long nowMs, GarbageLimits limits) {
+        return withNextDueTime(
                 new StreamRow(
                         row.owners(),
                         row.sources(),
@@ -226,28 +226,28 @@ public final class StreamFold {
                         row.releasedMs(),
                         row.phase(),
                         row.nextChunk(),
-                        row.phase() == StreamPhase.KEPT || isGoing(row) ? row.dueMs() : 0,
+                        row.phase() == StreamPhase.KEPT || isBeingDeleted(row) ? row.dueMs() : 0,
                         row.nodes(),
-                        row.tellingCount()),
+                        row.deleteRoundCount()),
                 limits);
     }
 
     /**
  * Returns the row after {@link Due#CHECK}, and schedules another check if shards may still be in flight.
- * @param againMs the time by which the last shard should be acknowledged
+ * @param recheckMs the time by which the last shard should be acknowledged
  */
     public static StreamRow checkedUpTo(
-            StreamRow row, long nowMs, long againMs, GarbageLimits limits) {
-        StreamRow looked = looked(row, nowMs, limits);
-        return againMs <= nowMs ? looked : armed(looked.withCheck(againMs), limits);
+            StreamRow row, long nowMs, long recheckMs, GarbageLimits limits) {
+        StreamRow afterCheck = afterCheck(row, nowMs, limits);
+        return recheckMs <= nowMs ? afterCheck : withNextDueTime(afterCheck.withCheck(recheckMs), limits);
     }
 
     /**
  * Resumes deletion because a shard of a released or deleted stream has appeared.
  */
-    public static StreamRow turnedUp(StreamRow row, int chunk, long nowMs) {
+    public static StreamRow lateShardFound(StreamRow row, int chunk, long nowMs) {
         int next = row.phase() == StreamPhase.RELEASED ? Math.min(row.nextChunk(), chunk) : chunk;
-        return walking(row, StreamPhase.RELEASED, next, nowMs, row.nodes(), 0);
+        return withDeletionState(row, StreamPhase.RELEASED, next, nowMs, row.nodes(), 0);
     }
 
     /**
@@ -265,7 +265,7 @@ public final class StreamFold {
  * Resends pending deletes immediately, because a node that holds shards of the stream has returned.
  */
     public static StreamRow nodeReturned(StreamRow row, long nowMs) {
-        return row.phase() == StreamPhase.RELEASED && isGoing(row) ? turnedUp(row, 0, nowMs) : row;
+        return row.phase() == StreamPhase.RELEASED && isBeingDeleted(row) ? lateShardFound(row, 0, nowMs) : row;
     }
 
     /**
@@ -273,42 +273,42 @@ public final class StreamFold {
  */
     public static StreamRow chunkDeleted(StreamRow row, long nowMs, GarbageLimits limits) {
         long soonMs = nowMs + limits.resendAfterMs();
-        return row.phase() == StreamPhase.RELEASED && isGoing(row) && row.dueMs() > soonMs
-                ? walking(row, StreamPhase.RELEASED, row.nextChunk(), soonMs, row.nodes(), 1)
+        return row.phase() == StreamPhase.RELEASED && isBeingDeleted(row) && row.dueMs() > soonMs
+                ? withDeletionState(row, StreamPhase.RELEASED, row.nextChunk(), soonMs, row.nodes(), 1)
                 : row;
     }
 
     /**
  * Records one step of the deletion scan, which continues at {@code nextChunk}.
  */
-    public static StreamRow walked(StreamRow row, int nextChunk, long nowMs) {
-        return walking(
-                row, StreamPhase.RELEASED, nextChunk, nowMs, row.nodes(), row.tellingCount());
+    public static StreamRow deletionAdvanced(StreamRow row, int nextChunk, long nowMs) {
+        return withDeletionState(
+                row, StreamPhase.RELEASED, nextChunk, nowMs, row.nodes(), row.deleteRoundCount());
     }
 
     /**
  * Ends a deletion pass. Schedules a retry with backoff if shards remain, and otherwise marks the stream as deleted.
  */
-    public static StreamRow walkEnded(
-            StreamRow row, boolean anyLeft, long nowMs, GarbageLimits limits) {
-        return anyLeft
-                ? walking(
+    public static StreamRow deletionPassEnded(
+            StreamRow row, boolean shardsRemain, long nowMs, GarbageLimits limits) {
+        return shardsRemain
+                ? withDeletionState(
                         row,
                         StreamPhase.RELEASED,
                         0,
-                        nowMs + limits.resendAfterMs(row.tellingCount()),
+                        nowMs + limits.resendAfterMs(row.deleteRoundCount()),
                         row.nodes(),
-                        row.tellingCount() + 1)
-                : walking(row, StreamPhase.GONE, 0, nowMs + limits.rememberedMs(), List.of(), 0);
+                        row.deleteRoundCount() + 1)
+                : withDeletionState(row, StreamPhase.GONE, 0, nowMs + limits.tombstoneRetentionMs(), List.of(), 0);
     }
 
-    private static StreamRow walking(
+    private static StreamRow withDeletionState(
             StreamRow row,
             StreamPhase phase,
             int nextChunk,
             long dueMs,
             List<NodeId> nodes,
-            int tellingCount) {
+            int deleteAttempts) {
         return new StreamRow(
                 row.owners(),
                 row.sources(),
@@ -321,7 +321,7 @@ public final class StreamFold {
                 nextChunk,
                 Math.max(1, dueMs),
                 nodes,
-                tellingCount);
+                deleteAttempts);
     }
 
     /**
@@ -337,7 +337,7 @@ public final class StreamFold {
     /**
  * Returns the row with its next due time set.
  */
-    private static StreamRow armed(StreamRow row, GarbageLimits limits) {
+    private static StreamRow withNextDueTime(StreamRow row, GarbageLimits limits) {
         if (row.phase() != StreamPhase.KEPT) {
             return row;
         }

@@ -37,20 +37,20 @@ public final class EntityDecider {
     private EntityDecider() {}
 
     public static Decision<IdentityEvent, IdentityReply> decide(
-            EntityState state, IdentityCommand.OfEntity command) {
-        if (state.decided() != null) {
-            return Decision.reply(state.decided());
+            EntityState state, IdentityCommand.ForEntity command) {
+        if (state.previousReply() != null) {
+            return Decision.reply(state.previousReply());
         }
         if (state.row() == null && !(command instanceof CreateEntity)) {
-            return missing(named(command.entity()) + " does not exist");
+            return notFound(describe(command.entity()) + " does not exist");
         }
         return switch (command) {
             case CreateEntity create -> create(state, create);
-            case DeleteEntity delete -> delete(state.present(), state.isUsed(), delete);
-            case ReplaceDocument replace -> replace(state.present(), replace);
-            case SetInlinePolicy set -> setInline(state.present(), set);
-            case SetAttachment set -> setAttachment(state.present(), state.otherIsThere(), set);
-            case SetMembership set -> setMembership(state.present(), state.otherIsThere(), set);
+            case DeleteEntity delete -> delete(state.requireRow(), state.isUsed(), delete);
+            case ReplaceDocument replace -> replace(state.requireRow(), replace);
+            case SetInlinePolicy set -> setInline(state.requireRow(), set);
+            case SetAttachment set -> setAttachment(state.requireRow(), state.targetExists(), set);
+            case SetMembership set -> setMembership(state.requireRow(), state.targetExists(), set);
         };
     }
 
@@ -58,13 +58,13 @@ public final class EntityDecider {
             EntityState state, CreateEntity create) {
         Entity entity = create.entity();
         EntityKind kind = entity.kind();
-        Optional<String> wrong =
+        Optional<String> problem =
                 kind == EntityKind.USER
                         ? Optional.of("users must be created with CreateUser")
-                        : wrongName(entity.name(), kind.nameCharsMax())
-                                .or(() -> wrongDocument(kind, create.document()));
-        if (wrong.isPresent()) {
-            return invalid(wrong.get());
+                        : validateName(entity.name(), kind.nameCharsMax())
+                                .or(() -> validateDocument(kind, create.document()));
+        if (problem.isPresent()) {
+            return invalid(problem.get());
         }
         if (!ID.matcher(create.id()).matches()) {
             return invalid("an id must have 16 to 128 letters or digits");
@@ -75,10 +75,10 @@ public final class EntityDecider {
         }
         if (state.row() != null) {
             return rejected(
-                    IdentityRejection.ENTITY_ALREADY_EXISTS, "%s already exists".formatted(named(entity)));
+                    IdentityRejection.ENTITY_ALREADY_EXISTS, "%s already exists".formatted(describe(entity)));
         }
         if (state.count() >= kind.countMax()) {
-            return tooMany("there are already %d entities of kind %s".formatted(state.count(), text(kind)));
+            return limitExceeded("there are already %d entities of kind %s".formatted(state.count(), kindName(kind)));
         }
         return changed(
                 create,
@@ -95,10 +95,10 @@ public final class EntityDecider {
         if (row.entity().kind() == EntityKind.USER) {
             return invalid("users must be deleted with DeleteUser");
         }
-        if (isUsed || !row.isBare()) {
+        if (isUsed || !row.hasNoPoliciesOrGroups()) {
             return rejected(
                     IdentityRejection.DELETE_CONFLICT,
-                    named(row.entity())
+                    describe(row.entity())
                             + switch (row.entity().kind()) {
                                 case POLICY -> " is attached";
                                 case USER, GROUP, ROLE -> isUsed ? " has members" : " has policies";
@@ -111,7 +111,7 @@ public final class EntityDecider {
 
     private static Decision<IdentityEvent, IdentityReply> replace(
             EntityRow row, ReplaceDocument replace) {
-        return wrongDocument(row.entity().kind(), replace.document())
+        return validateDocument(row.entity().kind(), replace.document())
                 .map(EntityDecider::invalid)
                 .orElseGet(() ->
                         changed(replace, row.withDocument(replace.document(), replace.atMs())));
@@ -120,20 +120,20 @@ public final class EntityDecider {
     private static Decision<IdentityEvent, IdentityReply> setInline(
             EntityRow row, SetInlinePolicy set) {
         EntityKind kind = row.entity().kind();
-        Optional<String> wrong =
+        Optional<String> problem =
                 kind.hasPolicies()
-                        ? wrongName(set.policy(), IdentityLimits.POLICY_NAME_CHARS_MAX)
+                        ? validateName(set.policy(), IdentityLimits.POLICY_NAME_CHARS_MAX)
                         : Optional.of("a managed policy cannot have inline policies");
-        if (wrong.isPresent()) {
-            return invalid(wrong.get());
+        if (problem.isPresent()) {
+            return invalid(problem.get());
         }
         List<InlinePolicy> policies = new ArrayList<>(row.inline());
-        boolean was = policies.removeIf(policy -> policy.name().equals(set.policy()));
+        boolean existed = policies.removeIf(policy -> policy.name().equals(set.policy()));
         String document = set.document();
         if (document == null) {
-            return was
+            return existed
                     ? changed(set, row.withInline(policies))
-                    : missing("%s has no policy %s".formatted(named(row.entity()), set.policy()));
+                    : notFound("%s has no policy %s".formatted(describe(row.entity()), set.policy()));
         }
         if (document.isBlank()) {
             return invalid("a policy document must not be blank");
@@ -142,109 +142,109 @@ public final class EntityDecider {
         policies.sort(Comparator.comparing(InlinePolicy::name));
         int chars = policies.stream().mapToInt(policy -> policy.document().length()).sum();
         return chars > kind.inlineCharsMax()
-                ? tooMany(
-                        "the inline policies of %s total %d characters, %d over the limit for a %s".formatted(named(row.entity()), chars, chars - kind.inlineCharsMax(), text(kind)))
+                ? limitExceeded(
+                        "the inline policies of %s total %d characters, %d over the limit for a %s".formatted(describe(row.entity()), chars, chars - kind.inlineCharsMax(), kindName(kind)))
                 : changed(set, row.withInline(policies));
     }
 
     private static Decision<IdentityEvent, IdentityReply> setAttachment(
-            EntityRow row, boolean policyIsThere, SetAttachment set) {
+            EntityRow row, boolean policyExists, SetAttachment set) {
         if (!row.entity().kind().hasPolicies()) {
             return invalid("a policy cannot be attached to a managed policy");
         }
-        if (!policyIsThere) {
-            return missing(named(Entity.policy(set.policy())) + " does not exist");
+        if (!policyExists) {
+            return notFound(describe(Entity.policy(set.policy())) + " does not exist");
         }
         List<String> attached = changed(row.attached(), set.policy(), set.attached());
         if (!set.attached() && attached.equals(row.attached())) {
-            return missing(
-                    "policy %s is not attached to %s".formatted(set.policy(), named(row.entity())));
+            return notFound(
+                    "policy %s is not attached to %s".formatted(set.policy(), describe(row.entity())));
         }
         return attached.size() > IdentityLimits.ATTACHED_MAX
-                ? tooMany(
-                        "%s already has %d managed policies".formatted(named(row.entity()), row.attached().size()))
+                ? limitExceeded(
+                        "%s already has %d managed policies".formatted(describe(row.entity()), row.attached().size()))
                 : changed(set, row.withAttached(attached));
     }
 
     private static Decision<IdentityEvent, IdentityReply> setMembership(
-            EntityRow row, boolean groupIsThere, SetMembership set) {
-        if (!groupIsThere) {
-            return missing(named(Entity.group(set.group())) + " does not exist");
+            EntityRow row, boolean groupExists, SetMembership set) {
+        if (!groupExists) {
+            return notFound(describe(Entity.group(set.group())) + " does not exist");
         }
         List<String> groups = changed(row.groups(), set.group(), set.member());
         if (!set.member() && groups.equals(row.groups())) {
-            return missing("user %s is not in group %s".formatted(set.user(), set.group()));
+            return notFound("user %s is not in group %s".formatted(set.user(), set.group()));
         }
         return groups.size() > IdentityLimits.GROUPS_PER_USER_MAX
-                ? tooMany("user %s is already in %d groups".formatted(set.user(), row.groups().size()))
+                ? limitExceeded("user %s is already in %d groups".formatted(set.user(), row.groups().size()))
                 : changed(set, row.withGroups(groups));
     }
 
     /**
  * Returns a sorted copy of {@code names} with {@code name} added or removed.
  */
-    private static List<String> changed(List<String> names, String name, boolean there) {
+    private static List<String> changed(List<String> names, String name, boolean include) {
         List<String> changed = new ArrayList<>(names);
         changed.remove(name);
-        if (there) {
+        if (include) {
             changed.add(name);
         }
         changed.sort(Comparator.naturalOrder());
         return changed;
     }
 
-    private static Optional<String> wrongName(String name, int charsMax) {
+    private static Optional<String> validateName(String name, int charsMax) {
         return name.length() <= charsMax && NAME.matcher(name).matches()
                 ? Optional.empty()
                 : Optional.of(
                         "a name must have 1 to %d letters, digits or any of +=,.@_-".formatted(charsMax));
     }
 
-    private static Optional<String> wrongDocument(EntityKind kind, String document) {
+    private static Optional<String> validateDocument(EntityKind kind, String document) {
         int charsMax = kind.documentCharsMax();
         if (charsMax == 0) {
             return document.isEmpty()
                     ? Optional.empty()
-                    : Optional.of("a %s cannot have a document".formatted(text(kind)));
+                    : Optional.of("a %s cannot have a document".formatted(kindName(kind)));
         }
         return document.isBlank() || document.length() > charsMax
                 ? Optional.of(
-                        "the document of a %s must have 1 to %d characters, not %d".formatted(text(kind), charsMax, document.length()))
+                        "the document of a %s must have 1 to %d characters, not %d".formatted(kindName(kind), charsMax, document.length()))
                 : Optional.empty();
     }
 
     private static Decision<IdentityEvent, IdentityReply> changed(
-            IdentityCommand.OfEntity command, EntityRow row) {
-        boolean leaves = row.entity().kind() == EntityKind.USER && row.isBare();
+            IdentityCommand.ForEntity command, EntityRow row) {
+        boolean deletesRow = row.entity().kind() == EntityKind.USER && row.hasNoPoliciesOrGroups();
         return Decision.of(
                 new EntityDone(row.entity()),
-                leaves
+                deletesRow
                         ? new EntityDeleted(command.commandId(), row.entity(), command.atMs())
                         : new EntityChanged(command.commandId(), row, command.atMs()));
     }
 
-    private static String named(Entity entity) {
-        return text(entity.kind()) + " " + entity.name();
+    private static String describe(Entity entity) {
+        return kindName(entity.kind()) + " " + entity.name();
     }
 
-    private static String text(EntityKind kind) {
+    private static String kindName(EntityKind kind) {
         return kind.name().toLowerCase(Locale.ROOT);
     }
 
-    private static Decision<IdentityEvent, IdentityReply> invalid(String why) {
-        return rejected(IdentityRejection.INVALID_INPUT, why);
+    private static Decision<IdentityEvent, IdentityReply> invalid(String reason) {
+        return rejected(IdentityRejection.INVALID_INPUT, reason);
     }
 
-    private static Decision<IdentityEvent, IdentityReply> missing(String why) {
-        return rejected(IdentityRejection.NO_SUCH_ENTITY, why);
+    private static Decision<IdentityEvent, IdentityReply> notFound(String reason) {
+        return rejected(IdentityRejection.NO_SUCH_ENTITY, reason);
     }
 
-    private static Decision<IdentityEvent, IdentityReply> tooMany(String why) {
-        return rejected(IdentityRejection.LIMIT_EXCEEDED, why);
+    private static Decision<IdentityEvent, IdentityReply> limitExceeded(String reason) {
+        return rejected(IdentityRejection.LIMIT_EXCEEDED, reason);
     }
 
     private static Decision<IdentityEvent, IdentityReply> rejected(
-            IdentityRejection why, String detail) {
-        return Decision.reply(new IdentityRejected(why, detail));
+            IdentityRejection reason, String detail) {
+        return Decision.reply(new IdentityRejected(reason, detail));
     }
 }

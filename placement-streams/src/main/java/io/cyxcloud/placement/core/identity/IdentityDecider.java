@@ -47,9 +47,9 @@ public final class IdentityDecider {
     private IdentityDecider() {}
 
     public static Decision<IdentityEvent, IdentityReply> decide(
-            IdentityState state, IdentityCommand.OfUser command) {
-        if (state.decided() != null) {
-            return Decision.reply(state.decided());
+            IdentityState state, IdentityCommand.ForUser command) {
+        if (state.previousReply() != null) {
+            return Decision.reply(state.previousReply());
         }
         return switch (command) {
             case CreateUser create -> createUser(state, create);
@@ -141,7 +141,7 @@ public final class IdentityDecider {
                     IdentityRejection.INVALID_INPUT,
                     "an access key must have %d to %d upper-case letters or digits".formatted(IdentityLimits.ACCESS_KEY_CHARS_MIN, IdentityLimits.ACCESS_KEY_CHARS_MAX));
         }
-        if (create.secret().sealed().size() > IdentityLimits.SECRET_BYTES_MAX) {
+        if (create.secret().ciphertext().size() > IdentityLimits.SECRET_BYTES_MAX) {
             return rejected(
                     IdentityRejection.INVALID_INPUT,
                     "an encrypted secret must not exceed %d bytes".formatted(IdentityLimits.SECRET_BYTES_MAX));
@@ -175,7 +175,7 @@ public final class IdentityDecider {
         if (user == null) {
             return noSuchKey(set.accessKey());
         }
-        AccessKeyStatus now =
+        AccessKeyStatus current =
                 user.keys().stream()
                         .filter(key -> key.accessKey().equals(set.accessKey()))
                         .map(AccessKeyRow::status)
@@ -183,7 +183,7 @@ public final class IdentityDecider {
                         .orElseThrow(() ->
                                 new IllegalStateException(
                                         user.name() + " has no access key " + set.accessKey()));
-        return now == set.status()
+        return current == set.status()
                 ? Decision.reply(new IdentityDone(user))
                 : accepted(
                         user,
@@ -209,7 +209,7 @@ public final class IdentityDecider {
     }
 
     private static Decision<IdentityEvent, IdentityReply> accepted(
-            @Nullable UserRow before, IdentityEvent.OfUser event) {
+            @Nullable UserRow before, IdentityEvent.ForUser event) {
         UserRow after = IdentityFold.apply(before, event).orElse(before);
         if (after == null) {
             throw new IllegalStateException("no user row for event " + event);
@@ -226,7 +226,7 @@ public final class IdentityDecider {
     }
 
     private static Decision<IdentityEvent, IdentityReply> rejected(
-            IdentityRejection why, String detail) {
-        return Decision.reply(new IdentityRejected(why, detail));
+            IdentityRejection reason, String detail) {
+        return Decision.reply(new IdentityRejected(reason, detail));
     }
 }

@@ -25,7 +25,7 @@ public final class IdentityFold {
     /**
  * Returns the name of the user whose row the event changes.
  */
-    public static String user(IdentityEvent.OfUser event) {
+    public static String user(IdentityEvent.ForUser event) {
         return switch (event) {
             case UserCreated created -> created.name();
             case UserDeleted deleted -> deleted.name();
@@ -39,7 +39,7 @@ public final class IdentityFold {
     /**
  * Returns the row after the event, or empty if the user was deleted.
  */
-    public static Optional<UserRow> apply(@Nullable UserRow row, IdentityEvent.OfUser event) {
+    public static Optional<UserRow> apply(@Nullable UserRow row, IdentityEvent.ForUser event) {
         return switch (event) {
             case UserCreated created ->
                     Optional.of(
@@ -51,11 +51,11 @@ public final class IdentityFold {
                                     List.of()));
             case UserDeleted _ -> Optional.empty();
             case UserQuotaSet set -> {
-                UserRow user = present(row, event);
+                UserRow user = requireUser(row, event);
                 yield Optional.of(with(user, user.keys(), set.quota()));
             }
             case AccessKeyCreated created -> {
-                UserRow user = present(row, event);
+                UserRow user = requireUser(row, event);
                 List<AccessKeyRow> keys = new ArrayList<>(user.keys());
                 keys.add(
                         new AccessKeyRow(
@@ -63,14 +63,14 @@ public final class IdentityFold {
                 yield Optional.of(with(user, keys));
             }
             case AccessKeyStatusChanged changed -> {
-                UserRow user = present(row, event);
+                UserRow user = requireUser(row, event);
                 yield Optional.of(
                         with(
                                 user,
                                 user.keys().stream().map(key -> changed(key, changed)).toList()));
             }
             case AccessKeyDeleted deleted -> {
-                UserRow user = present(row, event);
+                UserRow user = requireUser(row, event);
                 yield Optional.of(
                         with(
                                 user,
@@ -87,7 +87,7 @@ public final class IdentityFold {
                 : key;
     }
 
-    private static UserRow present(@Nullable UserRow row, IdentityEvent.OfUser event) {
+    private static UserRow requireUser(@Nullable UserRow row, IdentityEvent.ForUser event) {
         if (row == null) {
             throw new IllegalStateException("event for an unknown user: " + event);
         }

@@ -3,7 +3,7 @@ package io.cyxcloud.placement.core.lifecycle;
 import io.cyxcloud.events.bucket.Lifecycle;
 import io.cyxcloud.events.bucket.LifecycleRule;
 import io.cyxcloud.events.bucket.LifecycleRule.AfterDays;
-import io.cyxcloud.events.bucket.LifecycleRule.LoneMarkers;
+import io.cyxcloud.events.bucket.LifecycleRule.ExpiredDeleteMarkers;
 import io.cyxcloud.events.bucket.LifecycleRule.OnDate;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.query.Expiry;
@@ -26,26 +26,26 @@ public final class Expirations {
  */
     public static boolean isDue(
             Lifecycle lifecycle, String key, ObjectVersion current, long nowMs) {
-        return any(
+        return anyEnabledRule(
                 lifecycle,
                 rule -> {
                     Long dueMs = dueMs(lifecycle, rule, current.modifiedMs());
-                    return dueMs != null && dueMs <= nowMs && takes(rule, key, current);
+                    return dueMs != null && dueMs <= nowMs && matches(rule, key, current);
                 });
     }
 
     /**
  * Returns whether a delete marker that is the only remaining version of its key has expired.
  */
-    public static boolean isDue(Lifecycle lifecycle, String key, MarkerRow lone, long nowMs) {
-        return any(
+    public static boolean isDue(Lifecycle lifecycle, String key, MarkerRow loneMarker, long nowMs) {
+        return anyEnabledRule(
                 lifecycle,
                 rule -> {
                     Long dueMs =
-                            rule.expiration() instanceof LoneMarkers(boolean removed)
+                            rule.expiration() instanceof ExpiredDeleteMarkers(boolean removed)
                                     ? removed ? Long.valueOf(nowMs) : null
-                                    : dueMs(lifecycle, rule, lone.modifiedMs());
-                    return dueMs != null && dueMs <= nowMs && takes(rule, key, lone);
+                                    : dueMs(lifecycle, rule, loneMarker.modifiedMs());
+                    return dueMs != null && dueMs <= nowMs && matches(rule, key, loneMarker);
                 });
     }
 
@@ -61,20 +61,20 @@ public final class Expirations {
             long sinceMs,
             int newerCount,
             long nowMs) {
-        return any(
+        return anyEnabledRule(
                 lifecycle,
                 rule ->
                         rule.noncurrentDays() > 0
                                 && newerCount >= rule.newerNoncurrent()
                                 && lifecycle.dueMs(sinceMs, rule.noncurrentDays()) <= nowMs
-                                && takes(rule, key, noncurrent));
+                                && matches(rule, key, noncurrent));
     }
 
     /**
  * Returns whether an incomplete multipart upload is due to be aborted.
  */
     public static boolean isUploadDue(Lifecycle lifecycle, String key, long startedMs, long nowMs) {
-        return any(
+        return anyEnabledRule(
                 lifecycle,
                 rule ->
                         rule.abortDays() > 0
@@ -86,16 +86,16 @@ public final class Expirations {
  * Returns the earliest expiry of a current version and the rule that causes it, or null if no rule applies.
  */
     public static @Nullable Expiry of(Lifecycle lifecycle, String key, ObjectVersion current) {
-        return first(
+        return earliestExpiry(
                 lifecycle,
                 rule ->
-                        !takes(rule, key, current)
+                        !matches(rule, key, current)
                                 ? null
                                 : switch (rule.expiration()) {
                                     case AfterDays(int days) ->
                                             Lifecycle.midnightMs(current.modifiedMs(), days);
                                     case OnDate(long fromMs) -> fromMs;
-                                    case LoneMarkers _ -> null;
+                                    case ExpiredDeleteMarkers _ -> null;
                                     case null -> null;
                                 });
     }
@@ -104,7 +104,7 @@ public final class Expirations {
  * Returns the earliest abort time of an upload and the rule that causes it, or null if no rule applies.
  */
     public static @Nullable Expiry ofUpload(Lifecycle lifecycle, String key, long startedMs) {
-        return first(
+        return earliestExpiry(
                 lifecycle,
                 rule ->
                         rule.abortDays() > 0 && rule.filter().matches(key)
@@ -119,27 +119,27 @@ public final class Expirations {
         return switch (rule.expiration()) {
             case AfterDays(int days) -> lifecycle.dueMs(writtenMs, days);
             case OnDate(long fromMs) -> fromMs;
-            case LoneMarkers _ -> null;
+            case ExpiredDeleteMarkers _ -> null;
             case null -> null;
         };
     }
 
-    private static boolean takes(LifecycleRule rule, String key, VersionRow version) {
+    private static boolean matches(LifecycleRule rule, String key, VersionRow version) {
         return switch (version) {
-            case ObjectRow row -> takes(rule, key, row.version());
+            case ObjectRow row -> matches(rule, key, row.version());
             case MarkerRow _ -> rule.filter().matches(key, Map.of(), 0);
         };
     }
 
-    private static boolean takes(LifecycleRule rule, String key, ObjectVersion version) {
+    private static boolean matches(LifecycleRule rule, String key, ObjectVersion version) {
         return rule.filter().matches(key, version.tags(), version.sizeBytes());
     }
 
-    private static boolean any(Lifecycle lifecycle, Predicate<LifecycleRule> wanted) {
-        return lifecycle.rules().stream().anyMatch(rule -> rule.enabled() && wanted.test(rule));
+    private static boolean anyEnabledRule(Lifecycle lifecycle, Predicate<LifecycleRule> predicate) {
+        return lifecycle.rules().stream().anyMatch(rule -> rule.enabled() && predicate.test(rule));
     }
 
-    private static @Nullable Expiry first(
+    private static @Nullable Expiry earliestExpiry(
             Lifecycle lifecycle, Function<LifecycleRule, @Nullable Long> when) {
         Expiry first = null;
         for (LifecycleRule rule : lifecycle.rules()) {

@@ -9,34 +9,34 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One page of a sorted list of entries and common prefixes.
- * @param more whether the list continues after this page
- * @param upTo the last key scanned if the scan stopped past the last item, which happens when it ends before finding another item; otherwise null
+ * @param truncated whether the list continues after this page
+ * @param scannedUpTo the last key scanned if the scan stopped past the last item, which happens when it ends before finding another item; otherwise null
  */
-public record Listing<T>(List<Item<T>> items, boolean more, @Nullable String upTo) {
+public record Listing<T>(List<Item<T>> items, boolean truncated, @Nullable String scannedUpTo) {
     /**
  * Creates a listing that was scanned up to its last item or to the end of the list.
  */
-    public Listing(List<Item<T>> items, boolean more) {
-        this(items, more, null);
+    public Listing(List<Item<T>> items, boolean truncated) {
+        this(items, truncated, null);
     }
 
     /**
  * An entry, or a common prefix if {@code entry} is null.
- * @param tie orders entries with the same key; null if keys are unique
+ * @param tieBreaker orders entries with the same key; null if keys are unique
  */
-    public record Item<T>(String key, @Nullable UUID tie, @Nullable T entry) {
+    public record Item<T>(String key, @Nullable UUID tieBreaker, @Nullable T entry) {
         int compareTo(Item<?> other) {
             int byKey = compareUtf8(key, other.key);
-            if (byKey != 0 || tie == null || other.tie == null) {
+            if (byKey != 0 || tieBreaker == null || other.tieBreaker == null) {
                 return byKey;
             }
             int byHigh =
                     Long.compareUnsigned(
-                            tie.getMostSignificantBits(), other.tie.getMostSignificantBits());
+                            tieBreaker.getMostSignificantBits(), other.tieBreaker.getMostSignificantBits());
             return byHigh != 0
                     ? byHigh
                     : Long.compareUnsigned(
-                            tie.getLeastSignificantBits(), other.tie.getLeastSignificantBits());
+                            tieBreaker.getLeastSignificantBits(), other.tieBreaker.getLeastSignificantBits());
         }
     }
 
@@ -47,16 +47,16 @@ public record Listing<T>(List<Item<T>> items, boolean more, @Nullable String upT
     /**
  * Returns the key after which the list continues, or the empty string if no key was scanned.
  */
-    public String after() {
-        return upTo != null ? upTo : items.isEmpty() ? "" : items.getLast().key();
+    public String continuationKey() {
+        return scannedUpTo != null ? scannedUpTo : items.isEmpty() ? "" : items.getLast().key();
     }
 
     /**
  * Compares keys in S3 order: by unsigned UTF-8 bytes, which equals code point order.
  */
     public static int compareUtf8(String left, String right) {
-        int both = Math.min(left.length(), right.length());
-        for (int i = 0; i < both; i++) {
+        int commonLength = Math.min(left.length(), right.length());
+        for (int i = 0; i < commonLength; i++) {
             char l = left.charAt(i);
             char r = right.charAt(i);
             if (l != r) {
@@ -74,9 +74,9 @@ public record Listing<T>(List<Item<T>> items, boolean more, @Nullable String upT
     public static <T> Listing<T> merge(List<Listing<T>> lists, int itemsMax) {
         PriorityQueue<Cursor<T>> heads =
                 new PriorityQueue<>(Comparator.comparing(c -> c, Cursor::compareHeads));
-        boolean more = false;
+        boolean truncated = false;
         for (Listing<T> list : lists) {
-            more |= list.more();
+            truncated |= list.truncated();
             if (!list.items().isEmpty()) {
                 heads.add(new Cursor<>(list.items(), 0));
             }
@@ -96,22 +96,22 @@ public record Listing<T>(List<Item<T>> items, boolean more, @Nullable String upT
             }
             merged.add(item);
         }
-        return new Listing<>(merged, more && itemsMax > 0);
+        return new Listing<>(merged, truncated && itemsMax > 0);
     }
 
     /**
  * Merges like {@link #merge}, but accepts lists whose scans stopped early. The result ends at the lowest key at which a scan stopped.
  */
-    public static <T> Listing<T> mergeKnown(List<Listing<T>> lists, int itemsMax) {
-        String known = null;
+    public static <T> Listing<T> mergePartiallyScanned(List<Listing<T>> lists, int itemsMax) {
+        String scanLimit = null;
         for (Listing<T> list : lists) {
-            if (list.upTo() != null && (known == null || compareUtf8(list.upTo(), known) < 0)) {
-                known = list.upTo();
+            if (list.scannedUpTo() != null && (scanLimit == null || compareUtf8(list.scannedUpTo(), scanLimit) < 0)) {
+                scanLimit = list.scannedUpTo();
             }
         }
         Listing<T> all = merge(lists, itemsMax);
-        String end = known;
-        if (end == null || (all.items().size() == itemsMax && compareUtf8(all.after(), end) <= 0)) {
+        String end = scanLimit;
+        if (end == null || (all.items().size() == itemsMax && compareUtf8(all.continuationKey(), end) <= 0)) {
             return all;
         }
         return new Listing<>(

@@ -2,7 +2,7 @@ package io.cyxcloud.placement.core.membership;
 
 import io.cyxcloud.events.node.NodeEvent;
 import io.cyxcloud.events.node.NodeEvent.DrainCancelled;
-import io.cyxcloud.events.node.NodeEvent.MaintenanceBegun;
+import io.cyxcloud.events.node.NodeEvent.MaintenanceStarted;
 import io.cyxcloud.events.node.NodeEvent.MaintenanceEnded;
 import io.cyxcloud.events.node.NodeEvent.NodeDegraded;
 import io.cyxcloud.events.node.NodeEvent.NodeDraining;
@@ -12,15 +12,15 @@ import io.cyxcloud.events.node.NodeEvent.NodeOffline;
 import io.cyxcloud.events.node.NodeEvent.NodeRemoved;
 import io.cyxcloud.events.node.NodeEvent.NodeReturned;
 import io.cyxcloud.events.node.NodeEvent.NodeSuspected;
-import io.cyxcloud.events.node.NodeEvent.OrderAnswered;
+import io.cyxcloud.events.node.NodeEvent.AdminCommandDecided;
 import io.cyxcloud.events.node.NodeEvent.RebalancePaused;
 import io.cyxcloud.events.node.NodeEvent.RebalanceResumed;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeHealth;
 import io.cyxcloud.events.value.NodeId;
 import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeOrder;
-import io.cyxcloud.events.value.OrderKind;
+import io.cyxcloud.events.value.AdminState;
+import io.cyxcloud.events.value.AdminStateKind;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -34,11 +34,11 @@ public final class NodeFold {
     private NodeFold() {}
 
     public static ClusterMap apply(ClusterMap map, NodeEvent event) {
-        if (event instanceof OrderAnswered) {
+        if (event instanceof AdminCommandDecided) {
             return map;
         }
         long epoch = map.epoch() + 1;
-        if (event instanceof NodeEvent.OfCluster ofCluster) {
+        if (event instanceof NodeEvent.ForCluster ofCluster) {
             boolean isPaused =
                     switch (ofCluster) {
                         case RebalancePaused _ -> true;
@@ -48,26 +48,26 @@ public final class NodeFold {
         }
         TreeMap<NodeId, NodeInfo> nodes = new TreeMap<>();
         map.nodes().forEach(node -> nodes.put(node.id(), node));
-        nodes.compute(event.node(), (_, old) -> after(old, event, epoch));
+        nodes.compute(event.node(), (_, old) -> nodeAfter(old, event, epoch));
         return new ClusterMap(epoch, List.copyOf(nodes.values()), map.rebalancePaused());
     }
 
-    private static NodeInfo after(@Nullable NodeInfo old, NodeEvent event, long epoch) {
+    private static NodeInfo nodeAfter(@Nullable NodeInfo old, NodeEvent event, long epoch) {
         if (event instanceof NodeJoined joined) {
-            NodeOrder order = old == null || old.isUnder(OrderKind.REMOVED) ? null : old.order();
+            AdminState adminState = old == null || old.hasAdminState(AdminStateKind.REMOVED) ? null : old.adminState();
             return new NodeInfo(
                     joined.node(),
                     joined.location(),
                     joined.endpoint(),
                     joined.capacityBytes(),
-                    under(order, NodeHealth.HEALTHY),
-                    order);
+                    effectiveHealth(adminState, NodeHealth.HEALTHY),
+                    adminState);
         }
         if (old == null) {
             throw new IllegalStateException("event for a node that never joined: " + event);
         }
-        NodeOrder order = order(old, event, epoch);
-        NodeHealth health = under(order, observed(old, event));
+        AdminState adminState = adminStateAfter(old, event, epoch);
+        NodeHealth health = effectiveHealth(adminState, observedHealth(old, event));
         boolean full = event instanceof NodeDegraded degraded ? degraded.full() : old.full();
         return new NodeInfo(
                 old.id(),
@@ -75,35 +75,35 @@ public final class NodeFold {
                 old.endpoint(),
                 old.capacityBytes(),
                 health,
-                order,
+                adminState,
                 full && health == NodeHealth.DEGRADED);
     }
 
-    private static @Nullable NodeOrder order(NodeInfo old, NodeEvent event, long epoch) {
+    private static @Nullable AdminState adminStateAfter(NodeInfo old, NodeEvent event, long epoch) {
         return switch (event) {
             case NodeDraining draining ->
-                    new NodeOrder(OrderKind.DRAIN, epoch, draining.atMs(), 0, draining.successor());
+                    new AdminState(AdminStateKind.DRAIN, epoch, draining.atMs(), 0, draining.successor());
             case NodeOffline offline ->
-                    new NodeOrder(OrderKind.OFFLINE, epoch, offline.atMs(), 0, old.successor());
-            case NodeRemoved removed -> new NodeOrder(OrderKind.REMOVED, epoch, removed.atMs(), 0);
-            case MaintenanceBegun begun ->
-                    new NodeOrder(OrderKind.MAINTENANCE, epoch, begun.atMs(), begun.untilMs());
+                    new AdminState(AdminStateKind.OFFLINE, epoch, offline.atMs(), 0, old.successor());
+            case NodeRemoved removed -> new AdminState(AdminStateKind.REMOVED, epoch, removed.atMs(), 0);
+            case MaintenanceStarted begun ->
+                    new AdminState(AdminStateKind.MAINTENANCE, epoch, begun.atMs(), begun.untilMs());
             case DrainCancelled _, MaintenanceEnded _ -> null;
             case NodeJoined _,
                     NodeReturned _,
                     NodeSuspected _,
                     NodeFailed _,
                     NodeDegraded _,
-                    NodeEvent.OfCluster _,
-                    OrderAnswered _ ->
-                    old.order();
+                    NodeEvent.ForCluster _,
+                    AdminCommandDecided _ ->
+                    old.adminState();
         };
     }
 
     /**
  * Returns the node's observed health, ignoring its admin state. An offline node starts again as healthy.
  */
-    private static NodeHealth observed(NodeInfo old, NodeEvent event) {
+    private static NodeHealth observedHealth(NodeInfo old, NodeEvent event) {
         return switch (event) {
             case NodeJoined _, NodeReturned _ -> NodeHealth.HEALTHY;
             case NodeSuspected _ -> NodeHealth.SUSPECTED;
@@ -113,10 +113,10 @@ public final class NodeFold {
                     DrainCancelled _,
                     NodeOffline _,
                     NodeRemoved _,
-                    MaintenanceBegun _,
+                    MaintenanceStarted _,
                     MaintenanceEnded _,
-                    NodeEvent.OfCluster _,
-                    OrderAnswered _ ->
+                    NodeEvent.ForCluster _,
+                    AdminCommandDecided _ ->
                     switch (old.health()) {
                         case HEALTHY, DRAINING, OFFLINE, MAINTENANCE -> NodeHealth.HEALTHY;
                         case DEGRADED, SUSPECTED, FAILED -> old.health();
@@ -124,13 +124,13 @@ public final class NodeFold {
         };
     }
 
-    private static NodeHealth under(@Nullable NodeOrder order, NodeHealth observed) {
-        if (order == null) {
+    private static NodeHealth effectiveHealth(@Nullable AdminState adminState, NodeHealth observed) {
+        if (adminState == null) {
             return observed;
         }
-        return switch (order.kind()) {
-            case DRAIN -> observed.answers() ? NodeHealth.DRAINING : observed;
-            case MAINTENANCE -> observed.answers() ? NodeHealth.MAINTENANCE : observed;
+        return switch (adminState.kind()) {
+            case DRAIN -> observed.isResponsive() ? NodeHealth.DRAINING : observed;
+            case MAINTENANCE -> observed.isResponsive() ? NodeHealth.MAINTENANCE : observed;
             case OFFLINE, REMOVED -> NodeHealth.OFFLINE;
         };
     }

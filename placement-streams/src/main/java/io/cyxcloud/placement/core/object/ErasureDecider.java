@@ -40,53 +40,53 @@ public final class ErasureDecider {
 
     static Decision<ObjectEvent, ObjectReply> erase(
             ObjectState state, EraseObject erase, long logMs) {
-        if (state.versions().size() > ROWS_MAX || state.past().rows().size() > ROWS_MAX) {
+        if (state.versions().size() > ROWS_MAX || state.history().rows().size() > ROWS_MAX) {
             return rejected(
                     Rejection.INVALID_ARGUMENT,
                     "the key has more than %,d live or historical versions: delete some live versions, or".formatted(ROWS_MAX) + " wait until the oldest have left the history window");
         }
-        List<ObjectRow> present = present(state);
-        List<ObjectRow> all = new ArrayList<>(present);
-        all.addAll(state.past().rows());
+        List<ObjectRow> live = liveObjects(state);
+        List<ObjectRow> all = new ArrayList<>(live);
+        all.addAll(state.history().rows());
         Set<VersionId> named = ids(all.stream().filter(row -> isNamed(row, erase.version())));
         if (named.isEmpty()) {
             return erase.version() == null
                     ? rejected(Rejection.NO_SUCH_KEY, "the key has no live or historical versions")
                     : rejected(Rejection.NO_SUCH_VERSION, erase.version().text());
         }
-        Set<WrappedKey> dropped =
+        Set<WrappedKey> droppedKeys =
                 all.stream()
                         .filter(row -> named.contains(row.id()))
                         .flatMap(ErasureDecider::dataKeys)
                         .collect(Collectors.toSet());
         Set<VersionId> erased =
-                ids(all.stream().filter(row -> named.contains(row.id()) || has(row, dropped)));
-        List<ObjectRow> going = present.stream().filter(row -> erased.contains(row.id())).toList();
-        return going.stream()
-                .flatMap(row -> refusal(row, named, erase, logMs).stream())
+                ids(all.stream().filter(row -> named.contains(row.id()) || usesAnyKey(row, droppedKeys)));
+        List<ObjectRow> toDelete = live.stream().filter(row -> erased.contains(row.id())).toList();
+        return toDelete.stream()
+                .flatMap(row -> checkErasable(row, named, erase, logMs).stream())
                 .findFirst()
                 .map(Decision::<ObjectEvent, ObjectReply>reply)
-                .orElseGet(() -> erased(erase, going, erased, logMs));
+                .orElseGet(() -> erased(erase, toDelete, erased, logMs));
     }
 
     private static Decision<ObjectEvent, ObjectReply> erased(
-            EraseObject erase, List<ObjectRow> going, Set<VersionId> erased, long logMs) {
+            EraseObject erase, List<ObjectRow> toDelete, Set<VersionId> erased, long logMs) {
         List<ObjectEvent> events = new ArrayList<>();
-        for (ObjectRow row : going) {
+        for (ObjectRow row : toDelete) {
             events.add(
                     new ObjectDeleted(
                             erase.bucket(), erase.key(), row.id(), logMs, row.sequence()));
         }
         events.add(
                 new ObjectErased(
-                        erase.bucket(), erase.key(), List.copyOf(erased), erase.by(), logMs));
+                        erase.bucket(), erase.key(), List.copyOf(erased), erase.requestedBy(), logMs));
         return new Decision<>(events, new ObjectAccepted(erase.version(), false));
     }
 
     /**
  * Returns the rejection if a live version must not be erased.
  */
-    private static Optional<ObjectReply> refusal(
+    private static Optional<ObjectReply> checkErasable(
             ObjectRow row, Set<VersionId> named, EraseObject erase, long logMs) {
         String version = new ExactVersion(row.sequence(), row.id()).text();
         if (!named.contains(row.id())) {
@@ -95,11 +95,11 @@ public final class ErasureDecider {
                             Rejection.INVALID_ARGUMENT,
                             "version %s shares the same data because of a point-in-time restore: erase all versions of the key, or".formatted(version) + " delete that version first"));
         }
-        return Conditions.protection(row, logMs, erase.bypassGovernance())
-                .map(why -> new ObjectRejected(why.reason(), why.detail() + ": " + version));
+        return WritePreconditions.checkObjectLock(row, logMs, erase.bypassGovernance())
+                .map(rejection -> new ObjectRejected(rejection.reason(), rejection.detail() + ": " + version));
     }
 
-    private static List<ObjectRow> present(ObjectState state) {
+    private static List<ObjectRow> liveObjects(ObjectState state) {
         return state.versions().stream()
                 .filter(ObjectRow.class::isInstance)
                 .map(ObjectRow.class::cast)
@@ -119,7 +119,7 @@ public final class ErasureDecider {
         return rows.map(ObjectRow::id).collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    private static boolean has(ObjectRow row, Set<WrappedKey> keys) {
+    private static boolean usesAnyKey(ObjectRow row, Set<WrappedKey> keys) {
         return dataKeys(row).anyMatch(keys::contains);
     }
 
@@ -130,7 +130,7 @@ public final class ErasureDecider {
         };
     }
 
-    private static Decision<ObjectEvent, ObjectReply> rejected(Rejection why, String detail) {
-        return Decision.reply(new ObjectRejected(why, detail));
+    private static Decision<ObjectEvent, ObjectReply> rejected(Rejection rejection, String detail) {
+        return Decision.reply(new ObjectRejected(rejection, detail));
     }
 }

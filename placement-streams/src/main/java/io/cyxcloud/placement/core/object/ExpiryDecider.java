@@ -34,20 +34,20 @@ final class ExpiryDecider {
                             && target.sequence() < newest.sequence()
                             && isDue(state, expire, target, logMs)
                     ? delete(state, expire, name, logMs)
-                    : nothing();
+                    : noChange();
         }
         return switch (newest) {
             case ObjectRow row ->
                     Expirations.isDue(state.lifecycle(), expire.key(), row.version(), logMs)
                             ? delete(state, expire, null, logMs)
-                            : nothing();
+                            : noChange();
             case MarkerRow marker ->
                     state.versions().size() == 1
                                     && Expirations.isDue(
                                             state.lifecycle(), expire.key(), marker, logMs)
                             ? delete(state, expire, marker.name(), logMs)
-                            : nothing();
-            case null -> nothing();
+                            : noChange();
+            case null -> noChange();
         };
     }
 
@@ -64,7 +64,7 @@ final class ExpiryDecider {
                                 expire.key(),
                                 expire.upload(),
                                 logMs))
-                : nothing();
+                : noChange();
     }
 
     private static boolean isDue(
@@ -97,7 +97,7 @@ final class ExpiryDecider {
                 logMs);
     }
 
-    private static Decision<ObjectEvent, ObjectReply> nothing() {
+    private static Decision<ObjectEvent, ObjectReply> noChange() {
         return Decision.reply(new ObjectAccepted());
     }
 }

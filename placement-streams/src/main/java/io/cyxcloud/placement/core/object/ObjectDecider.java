@@ -12,22 +12,22 @@ import io.cyxcloud.events.object.ObjectCommand.ConfirmTime;
 import io.cyxcloud.events.object.ObjectCommand.ExpireUpload;
 import io.cyxcloud.events.object.ObjectCommand.ForKey;
 import io.cyxcloud.events.object.ObjectCommand.ForVersion;
-import io.cyxcloud.events.object.ObjectCommand.NoteTime;
-import io.cyxcloud.events.object.ObjectCommand.SealBucket;
+import io.cyxcloud.events.object.ObjectCommand.IdleTick;
+import io.cyxcloud.events.object.ObjectCommand.FenceBucket;
 import io.cyxcloud.events.object.ObjectCommand.StartUpload;
 import io.cyxcloud.events.object.ObjectCommand.TrimHistory;
-import io.cyxcloud.events.object.ObjectCommand.UnsealBucket;
+import io.cyxcloud.events.object.ObjectCommand.UnfenceBucket;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
-import io.cyxcloud.events.object.ObjectEvent.BucketSealed;
-import io.cyxcloud.events.object.ObjectEvent.BucketUnsealed;
+import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
+import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
 import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.events.query.ObjectReply.ObjectWritten;
-import io.cyxcloud.events.query.ObjectReply.PartitionSealed;
+import io.cyxcloud.events.query.ObjectReply.PartitionFenced;
 import io.cyxcloud.events.query.Rejection;
 import io.cyxcloud.events.state.MarkerRow;
 import io.cyxcloud.events.state.ObjectRow;
@@ -65,15 +65,15 @@ public final class ObjectDecider {
     public static Decision<ObjectEvent, ObjectReply> decide(
             ObjectState state, ObjectCommand command, long logMs) {
         return switch (command) {
-            case SealBucket seal ->
+            case FenceBucket seal ->
                     Decision.of(
-                            new PartitionSealed(state.bucketEmpty()),
-                            new BucketSealed(seal.bucket(), seal.deletion(), state.bucketEmpty()));
-            case UnsealBucket unseal ->
-                    state.seal() != null && state.seal().deletion().equals(unseal.deletion())
+                            new PartitionFenced(state.bucketEmpty()),
+                            new BucketFenced(seal.bucket(), seal.deletion(), state.bucketEmpty()));
+            case UnfenceBucket unseal ->
+                    state.fence() != null && state.fence().deletion().equals(unseal.deletion())
                             ? Decision.of(
                                     new ObjectAccepted(),
-                                    new BucketUnsealed(unseal.bucket(), unseal.deletion()))
+                                    new BucketUnfenced(unseal.bucket(), unseal.deletion()))
                             : Decision.reply(new ObjectAccepted());
             case ApplyBucketRules apply ->
                     apply.rules().revision() > state.rules().revision()
@@ -85,7 +85,7 @@ public final class ObjectDecider {
                                             apply.lifecycle(),
                                             apply.notifications()))
                             : Decision.reply(new ObjectAccepted());
-            case NoteTime _, TrimHistory _, ConfirmTime _ -> Decision.reply(new ObjectAccepted());
+            case IdleTick _, TrimHistory _, ConfirmTime _ -> Decision.reply(new ObjectAccepted());
             case ForKey forKey -> decideForKey(state, forKey, logMs);
         };
     }
@@ -100,11 +100,11 @@ public final class ObjectDecider {
         }
         VersionRow newest = state.newest();
         if (newest != null && newest.lastCommand().equals(command.commandId())) {
-            return Decision.reply(repeated(state, newest));
+            return Decision.reply(replyToRetry(state, newest));
         }
-        if (state.seal() != null) {
+        if (state.fence() != null) {
             return rejected(
-                    Rejection.BUCKET_SEALED, "the bucket is fenced by deletion " + state.seal().deletion());
+                    Rejection.BUCKET_FENCED, "the bucket is fenced by deletion " + state.fence().deletion());
         }
         return switch (command) {
             case CommitObject commit -> commit(state, commit, logMs);
@@ -120,7 +120,7 @@ public final class ObjectDecider {
     /**
  * Returns the reply to a retry of the command that wrote this version.
  */
-    private static ObjectReply repeated(ObjectState state, VersionRow newest) {
+    private static ObjectReply replyToRetry(ObjectState state, VersionRow newest) {
         return switch (newest) {
             case ObjectRow row -> ObjectWritten.of(row.version(), state.nameOf(row));
             case MarkerRow marker -> new ObjectAccepted(marker.name(), true);
@@ -130,22 +130,22 @@ public final class ObjectDecider {
     private static Decision<ObjectEvent, ObjectReply> commit(
             ObjectState state, CommitObject commit, long logMs) {
         ObjectVersion version = commit.version();
-        long erasedMs = state.past().erasedMs();
-        if (commit.restoredMs() > 0 && commit.restoredMs() <= erasedMs) {
+        long erasedMs = state.history().erasedMs();
+        if (commit.restoredFromMs() > 0 && commit.restoredFromMs() <= erasedMs) {
             return rejected(
                     Rejection.NO_SUCH_VERSION,
                     "a version of the key was erased at %s, so earlier versions cannot be restored".formatted(Instant.ofEpochMilli(erasedMs)));
         }
-        Optional<ObjectRejected> refused =
-                Conditions.violation(state.row(), commit.condition())
+        Optional<ObjectRejected> rejection =
+                WritePreconditions.checkCondition(state.row(), commit.condition())
                         .or(() ->
-                                Conditions.replacement(
+                                WritePreconditions.checkNullVersionLock(
                                         state, Math.min(version.modifiedMs(), logMs)));
-        if (refused.isPresent()) {
-            return Decision.reply(refused.get());
+        if (rejection.isPresent()) {
+            return Decision.reply(rejection.get());
         }
-        boolean wantsLock = version.retention() != null || version.legalHold();
-        if (wantsLock && !state.rules().objectLock()) {
+        boolean requestsLock = version.retention() != null || version.legalHold();
+        if (requestsLock && !state.rules().objectLock()) {
             return rejected(Rejection.LOCK_NOT_ENABLED, "the bucket does not have object lock");
         }
         ObjectCommitted committed =
@@ -174,7 +174,7 @@ public final class ObjectDecider {
                 key,
                 byDefault == null || version.retention() != null
                         ? version
-                        : version.withRetention(byDefault.from(version.modifiedMs())),
+                        : version.withRetention(byDefault.startingAt(version.modifiedMs())),
                 fromUpload,
                 state.nextSequence(),
                 writesNullVersion(state));
@@ -192,7 +192,7 @@ public final class ObjectDecider {
                         Expirations.of(state.lifecycle(), committed.key(), committed.version()));
     }
 
-    private static Decision<ObjectEvent, ObjectReply> rejected(Rejection why, String detail) {
-        return Decision.reply(new ObjectRejected(why, detail));
+    private static Decision<ObjectEvent, ObjectReply> rejected(Rejection reason, String detail) {
+        return Decision.reply(new ObjectRejected(reason, detail));
     }
 }

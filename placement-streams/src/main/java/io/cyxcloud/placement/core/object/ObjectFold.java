@@ -4,15 +4,15 @@ import io.cyxcloud.events.bucket.Lifecycle;
 import io.cyxcloud.events.notification.BucketNotifications;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
-import io.cyxcloud.events.object.ObjectEvent.BucketSealed;
-import io.cyxcloud.events.object.ObjectEvent.BucketUnsealed;
+import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
+import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
 import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
 import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectErased;
-import io.cyxcloud.events.object.ObjectEvent.ObjectHeld;
-import io.cyxcloud.events.object.ObjectEvent.ObjectRetained;
+import io.cyxcloud.events.object.ObjectEvent.ObjectLegalHoldSet;
+import io.cyxcloud.events.object.ObjectEvent.ObjectRetentionSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTagged;
 import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
 import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
@@ -22,7 +22,7 @@ import io.cyxcloud.events.object.ObjectVersion;
 import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.state.MarkerRow;
 import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.SealRow;
+import io.cyxcloud.events.state.FenceRow;
 import io.cyxcloud.events.state.UploadRow;
 import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.VersionId;
@@ -42,31 +42,31 @@ public final class ObjectFold {
     public static ObjectState apply(ObjectState state, ObjectEvent event) {
         return switch (event) {
             case ObjectCommitted committed -> committed(state, committed);
-            case DeleteMarkerCreated created -> marked(state, created);
-            case ObjectDeleted deleted -> without(state, deleted.version(), deleted.sequence());
+            case DeleteMarkerCreated created -> markerCreated(state, created);
+            case ObjectDeleted deleted -> removeVersion(state, deleted.version(), deleted.sequence());
             case ObjectErased erased ->
-                    state.withPast(
-                            state.past().without(Set.copyOf(erased.versions()), erased.atMs()));
+                    state.withHistory(
+                            state.history().without(Set.copyOf(erased.versions()), erased.atMs()));
             case ObjectTagged tagged ->
-                    with(
+                    updateVersion(
                             state,
                             tagged.version(),
                             tagged.sequence(),
                             version -> version.withTags(tagged.tags()));
-            case ObjectRetained retained ->
-                    with(
+            case ObjectRetentionSet retained ->
+                    updateVersion(
                             state,
                             retained.version(),
                             retained.sequence(),
                             version -> version.withRetention(retained.retention()));
-            case ObjectHeld held ->
-                    with(
+            case ObjectLegalHoldSet held ->
+                    updateVersion(
                             state,
                             held.version(),
                             held.sequence(),
                             version -> version.withLegalHold(held.legalHold()));
             case ObjectAclSet set ->
-                    with(
+                    updateVersion(
                             state,
                             set.version(),
                             set.sequence(),
@@ -88,8 +88,8 @@ public final class ObjectFold {
                 yield state.withUpload(state.upload(), parts);
             }
             case UploadCompleted _, UploadAborted _ -> state.withUpload(null, new TreeMap<>());
-            case BucketSealed sealed -> state.withSeal(new SealRow(sealed.deletion()));
-            case BucketUnsealed _ -> state.withSeal(null);
+            case BucketFenced sealed -> state.withFence(new FenceRow(sealed.deletion()));
+            case BucketUnfenced _ -> state.withFence(null);
             case BucketRulesApplied applied ->
                     state.withRules(
                             applied.rules(),
@@ -116,11 +116,11 @@ public final class ObjectFold {
                         event.fromUpload(),
                         event.sequence(),
                         event.nullVersion()),
-                behind(state, event.sequence(), event.nullVersion()));
+                survivingVersions(state, event.sequence(), event.nullVersion()));
     }
 
-    private static ObjectState marked(ObjectState state, DeleteMarkerCreated event) {
-        SortedMap<Long, VersionRow> older = behind(state, event.sequence(), event.nullVersion());
+    private static ObjectState markerCreated(ObjectState state, DeleteMarkerCreated event) {
+        SortedMap<Long, VersionRow> older = survivingVersions(state, event.sequence(), event.nullVersion());
         older.put(
                 event.sequence(),
                 new MarkerRow(
@@ -135,25 +135,25 @@ public final class ObjectFold {
     /**
  * Returns the versions that remain as noncurrent versions after a new version is written.
  */
-    private static SortedMap<Long, VersionRow> behind(
+    private static SortedMap<Long, VersionRow> survivingVersions(
             ObjectState state, long sequence, boolean asNullVersion) {
-        List<VersionRow> stay = new ArrayList<>(state.versions());
-        stay.removeIf(version -> asNullVersion && version.nullVersion());
-        if (stay.stream().anyMatch(version -> version.sequence() >= sequence)) {
+        List<VersionRow> remaining = new ArrayList<>(state.versions());
+        remaining.removeIf(version -> asNullVersion && version.nullVersion());
+        if (remaining.stream().anyMatch(version -> version.sequence() >= sequence)) {
             throw new IllegalStateException("version " + sequence + " is not the newest");
         }
-        return ObjectState.newestFirst(stay);
+        return ObjectState.newestFirst(remaining);
     }
 
-    private static ObjectState without(ObjectState state, VersionId gone, long sequence) {
-        List<VersionRow> stay = new ArrayList<>(state.versions());
-        if (!stay.removeIf(version -> is(version, gone, sequence))) {
-            throw new IllegalStateException("version " + gone + " does not exist");
+    private static ObjectState removeVersion(ObjectState state, VersionId deletedId, long sequence) {
+        List<VersionRow> remaining = new ArrayList<>(state.versions());
+        if (!remaining.removeIf(version -> matches(version, deletedId, sequence))) {
+            throw new IllegalStateException("version " + deletedId + " does not exist");
         }
-        return ordered(state, stay);
+        return withOrderedVersions(state, remaining);
     }
 
-    private static ObjectState with(
+    private static ObjectState updateVersion(
             ObjectState state,
             VersionId changed,
             long sequence,
@@ -161,27 +161,27 @@ public final class ObjectFold {
         List<VersionRow> versions = new ArrayList<>();
         boolean found = false;
         for (VersionRow version : state.versions()) {
-            boolean isIt = is(version, changed, sequence);
-            found |= isIt;
+            boolean isTarget = matches(version, changed, sequence);
+            found |= isTarget;
             versions.add(
-                    isIt && version instanceof ObjectRow row
+                    isTarget && version instanceof ObjectRow row
                             ? row.withVersion(change.apply(row.version()))
                             : version);
         }
         if (!found) {
             throw new IllegalStateException("version " + changed + " does not exist");
         }
-        return ordered(state, versions);
+        return withOrderedVersions(state, versions);
     }
 
-    private static boolean is(VersionRow version, VersionId id, long sequence) {
+    private static boolean matches(VersionRow version, VersionId id, long sequence) {
         return version.sequence() == sequence && version.id().equals(id);
     }
 
     /**
  * Returns the state with these versions. The newest becomes the current row if it is an object.
  */
-    private static ObjectState ordered(ObjectState state, List<VersionRow> newestFirst) {
+    private static ObjectState withOrderedVersions(ObjectState state, List<VersionRow> newestFirst) {
         return !newestFirst.isEmpty() && newestFirst.getFirst() instanceof ObjectRow current
                 ? state.withVersions(
                         current,

@@ -5,7 +5,7 @@ import io.cyxcloud.events.bucket.Lifecycle;
 import io.cyxcloud.events.notification.BucketNotifications;
 import io.cyxcloud.events.object.UploadPart;
 import io.cyxcloud.events.state.ObjectRow;
-import io.cyxcloud.events.state.SealRow;
+import io.cyxcloud.events.state.FenceRow;
 import io.cyxcloud.events.state.UploadRow;
 import io.cyxcloud.events.state.VersionRow;
 import io.cyxcloud.events.value.VersionId;
@@ -23,26 +23,26 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state needed to decide one object command: the rows of its key, its upload and its bucket.
  * @param row the key's current version if that is an object; it is newer than all other versions
- * @param older noncurrent versions and delete markers by sequence, newest first. If there are many, only those that the command can affect are loaded: the null version, the named version, and the two newest if {@code row} is null or a version is being deleted. For an expiration, the next newer versions are loaded too, up to the number that a lifecycle rule can retain
+ * @param noncurrent noncurrent versions and delete markers by sequence, newest first. If there are many, only those that the command can affect are loaded: the null version, the named version, and the two newest if {@code row} is null or a version is being deleted. For an expiration, the next newer versions are loaded too, up to the number that a lifecycle rule can retain
  * @param upload the upload that the command names
  * @param parts the parts of that upload that the command names, by part number
- * @param seal the bucket's fence in this partition, if any
+ * @param fence the bucket's fence in this partition, if any
  * @param rules the bucket's rules in this partition
  * @param lifecycle the bucket's lifecycle configuration in this partition
  * @param notifications the bucket's notification configuration; it does not affect decisions
- * @param past the key's history, loaded only for commands that need it
+ * @param history the key's history, loaded only for commands that need it
  * @param bucketEmpty whether the bucket has no versions and no uploads in this partition; meaningful only when fencing
  */
 public record ObjectState(
         @Nullable ObjectRow row,
-        SortedMap<Long, VersionRow> older,
+        SortedMap<Long, VersionRow> noncurrent,
         @Nullable UploadRow upload,
         SortedMap<Integer, UploadPart> parts,
-        @Nullable SealRow seal,
+        @Nullable FenceRow fence,
         BucketRules rules,
         Lifecycle lifecycle,
         BucketNotifications notifications,
-        PastVersions past,
+        KeyHistory history,
         boolean bucketEmpty) {
     public static final ObjectState EMPTY =
             new ObjectState(
@@ -54,7 +54,7 @@ public record ObjectState(
                     BucketRules.NONE,
                     Lifecycle.NONE,
                     BucketNotifications.NONE,
-                    PastVersions.UNKNOWN,
+                    KeyHistory.UNKNOWN,
                     true);
 
     /**
@@ -70,11 +70,11 @@ public record ObjectState(
  * Returns all loaded versions, newest first.
  */
     public List<VersionRow> versions() {
-        List<VersionRow> all = new ArrayList<>(older.size() + 1);
+        List<VersionRow> all = new ArrayList<>(noncurrent.size() + 1);
         if (row != null) {
             all.add(row);
         }
-        all.addAll(older.values());
+        all.addAll(noncurrent.values());
         return all;
     }
 
@@ -85,7 +85,7 @@ public record ObjectState(
         if (row != null) {
             return row;
         }
-        return older.isEmpty() ? null : older.get(older.firstKey());
+        return noncurrent.isEmpty() ? null : noncurrent.get(noncurrent.firstKey());
     }
 
     /**
@@ -115,62 +115,62 @@ public record ObjectState(
         return rules.isVersioned() ? version.name() : null;
     }
 
-    ObjectState withVersions(@Nullable ObjectRow now, SortedMap<Long, VersionRow> nowOlder) {
+    ObjectState withVersions(@Nullable ObjectRow updated, SortedMap<Long, VersionRow> newNoncurrent) {
         return new ObjectState(
-                now,
-                nowOlder,
+                updated,
+                newNoncurrent,
                 upload,
                 parts,
-                seal,
+                fence,
                 rules,
                 lifecycle,
                 notifications,
-                past,
+                history,
                 bucketEmpty);
     }
 
-    ObjectState withUpload(@Nullable UploadRow now, SortedMap<Integer, UploadPart> nowParts) {
+    ObjectState withUpload(@Nullable UploadRow updated, SortedMap<Integer, UploadPart> newParts) {
         return new ObjectState(
                 row,
-                older,
-                now,
-                nowParts,
-                seal,
+                noncurrent,
+                updated,
+                newParts,
+                fence,
                 rules,
                 lifecycle,
                 notifications,
-                past,
+                history,
                 bucketEmpty);
     }
 
-    ObjectState withSeal(@Nullable SealRow now) {
+    ObjectState withFence(@Nullable FenceRow updated) {
         return new ObjectState(
-                row, older, upload, parts, now, rules, lifecycle, notifications, past, bucketEmpty);
+                row, noncurrent, upload, parts, updated, rules, lifecycle, notifications, history, bucketEmpty);
     }
 
-    ObjectState withPast(PastVersions now) {
+    ObjectState withHistory(KeyHistory updated) {
         return new ObjectState(
-                row, older, upload, parts, seal, rules, lifecycle, notifications, now, bucketEmpty);
+                row, noncurrent, upload, parts, fence, rules, lifecycle, notifications, updated, bucketEmpty);
     }
 
     ObjectState withRules(
-            BucketRules now, Lifecycle nowLifecycle, BucketNotifications nowNotifications) {
+            BucketRules updated, Lifecycle newLifecycle, BucketNotifications newNotifications) {
         return new ObjectState(
                 row,
-                older,
+                noncurrent,
                 upload,
                 parts,
-                seal,
-                now,
-                nowLifecycle,
-                nowNotifications,
-                past,
+                fence,
+                updated,
+                newLifecycle,
+                newNotifications,
+                history,
                 bucketEmpty);
     }
 
-    private @Nullable VersionRow find(Predicate<VersionRow> wanted) {
+    private @Nullable VersionRow find(Predicate<VersionRow> predicate) {
         for (VersionRow version : versions()) {
-            if (wanted.test(version)) {
+            if (predicate.test(version)) {
                 return version;
             }
         }

@@ -50,8 +50,8 @@ public final class StreamLease {
             long trimmedBeforeMs) {
         if (!decision.events().isEmpty()
                 && command instanceof CommitObject commit
-                && commit.restoredMs() > 0
-                && commit.restoredMs() < trimmedBeforeMs) {
+                && commit.restoredFromMs() > 0
+                && commit.restoredFromMs() < trimmedBeforeMs) {
             return Decision.reply(
                     new ObjectRejected(
                             Rejection.LEASE_EXPIRED,

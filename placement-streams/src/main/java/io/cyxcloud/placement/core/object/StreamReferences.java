@@ -5,15 +5,15 @@ import io.cyxcloud.events.chunk.StreamEvent.StreamReferenced;
 import io.cyxcloud.events.chunk.StreamEvent.StreamReleased;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
-import io.cyxcloud.events.object.ObjectEvent.BucketSealed;
-import io.cyxcloud.events.object.ObjectEvent.BucketUnsealed;
+import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
+import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
 import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
 import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectErased;
-import io.cyxcloud.events.object.ObjectEvent.ObjectHeld;
-import io.cyxcloud.events.object.ObjectEvent.ObjectRetained;
+import io.cyxcloud.events.object.ObjectEvent.ObjectLegalHoldSet;
+import io.cyxcloud.events.object.ObjectEvent.ObjectRetentionSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTagged;
 import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
 import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
@@ -46,7 +46,7 @@ public final class StreamReferences {
  * The position of a command in the log.
  * @param timeMs the partition's log time, Unix ms
  */
-    public record At(int partition, long offset, long timeMs) {}
+    public record CommandPosition(int partition, long offset, long timeMs) {}
 
     private StreamReferences() {}
 
@@ -64,18 +64,18 @@ public final class StreamReferences {
  * @param parts all parts of the upload, if the command completes or aborts one
  */
     public static List<StreamEvent> derive(
-            ObjectState before, List<ObjectEvent> events, List<UploadPart> parts, At at) {
+            ObjectState before, List<ObjectEvent> events, List<UploadPart> parts, CommandPosition position) {
         List<StreamEvent> derived = new ArrayList<>();
         ObjectState state = before;
         for (ObjectEvent event : events) {
             ObjectState after = ObjectFold.apply(state, event);
-            releaseGone(state, after, at, derived);
+            releaseRemovedVersions(state, after, position, derived);
             switch (event) {
                 case ObjectCommitted committed -> {
                     if (committed.fromUpload() == null) {
                         OwnerId owner = OwnerId.of(committed.version().id());
                         StreamLease.streams(committed.version().body())
-                                .forEach(stream -> derived.add(referenced(stream, owner, at)));
+                                .forEach(stream -> derived.add(referenced(stream, owner, position)));
                     }
                 }
                 case PartCommitted committed -> {
@@ -83,25 +83,25 @@ public final class StreamReferences {
                     UploadPart part = committed.part();
                     UploadPart replaced = state.parts().get(part.number());
                     if (replaced != null) {
-                        derived.add(released(replaced.stream().stream(), owner, at));
+                        derived.add(released(replaced.stream().stream(), owner, position));
                     }
-                    derived.add(referenced(part.stream(), owner, at));
+                    derived.add(referenced(part.stream(), owner, position));
                 }
                 case UploadCompleted completed ->
                         releaseParts(
-                                completed.upload(), parts, streamsOf(state.row()), at, derived);
+                                completed.upload(), parts, streamsOf(state.row()), position, derived);
                 case UploadAborted aborted ->
-                        releaseParts(aborted.upload(), parts, Set.of(), at, derived);
-                case ObjectErased erased -> releaseErased(before, erased, at, derived);
+                        releaseParts(aborted.upload(), parts, Set.of(), position, derived);
+                case ObjectErased erased -> releaseErased(before, erased, position, derived);
                 case DeleteMarkerCreated _,
                         ObjectDeleted _,
                         ObjectTagged _,
-                        ObjectRetained _,
-                        ObjectHeld _,
+                        ObjectRetentionSet _,
+                        ObjectLegalHoldSet _,
                         ObjectAclSet _,
                         UploadStarted _,
-                        BucketSealed _,
-                        BucketUnsealed _,
+                        BucketFenced _,
+                        BucketUnfenced _,
                         BucketRulesApplied _ -> {}
             }
             state = after;
@@ -112,16 +112,16 @@ public final class StreamReferences {
     /**
  * Releases the streams of versions that are in {@code before} but not in {@code after}.
  */
-    private static void releaseGone(
-            ObjectState before, ObjectState after, At at, List<StreamEvent> derived) {
+    private static void releaseRemovedVersions(
+            ObjectState before, ObjectState after, CommandPosition position, List<StreamEvent> derived) {
         for (VersionRow version : before.versions()) {
-            boolean stays =
+            boolean remains =
                     after.versions().stream()
                             .anyMatch(other ->
                                     other.sequence() == version.sequence()
                                             && other.id().equals(version.id()));
-            if (!stays && version instanceof ObjectRow row) {
-                streamsOf(row).forEach(stream -> derived.add(released(stream, ownerOf(row), at)));
+            if (!remains && version instanceof ObjectRow row) {
+                streamsOf(row).forEach(stream -> derived.add(released(stream, ownerOf(row), position)));
             }
         }
     }
@@ -130,10 +130,10 @@ public final class StreamReferences {
  * Releases the streams of erased versions. Streams that were already released but are retained for as-of reads are released again.
  */
     private static void releaseErased(
-            ObjectState before, ObjectErased erased, At at, List<StreamEvent> derived) {
+            ObjectState before, ObjectErased erased, CommandPosition position, List<StreamEvent> derived) {
         Set<VersionId> versions = Set.copyOf(erased.versions());
         Set<StreamEvent> released = new LinkedHashSet<>(); // The history can contain a version more than once.
-        Stream.concat(before.versions().stream(), before.past().rows().stream())
+        Stream.concat(before.versions().stream(), before.history().rows().stream())
                 .filter(version -> versions.contains(version.id()))
                 .filter(ObjectRow.class::isInstance)
                 .map(ObjectRow.class::cast)
@@ -144,9 +144,9 @@ public final class StreamReferences {
                                                 new StreamReleased(
                                                         stream,
                                                         ownerOf(row),
-                                                        at.partition(),
-                                                        at.offset(),
-                                                        at.timeMs(),
+                                                        position.partition(),
+                                                        position.offset(),
+                                                        position.timeMs(),
                                                         true))));
         derived.addAll(released);
     }
@@ -160,12 +160,12 @@ public final class StreamReferences {
             UploadId upload,
             List<UploadPart> parts,
             Set<StreamId> kept,
-            At at,
+            CommandPosition position,
             List<StreamEvent> derived) {
         for (UploadPart part : parts) {
             StreamId stream = part.stream().stream();
             if (!kept.contains(stream)) {
-                derived.add(released(stream, OwnerId.of(upload), at));
+                derived.add(released(stream, OwnerId.of(upload), position));
             }
         }
     }
@@ -179,17 +179,17 @@ public final class StreamReferences {
         return streams;
     }
 
-    private static StreamEvent referenced(StreamManifest stream, OwnerId owner, At at) {
+    private static StreamEvent referenced(StreamManifest stream, OwnerId owner, CommandPosition position) {
         return new StreamReferenced(
                 stream.stream(),
                 owner,
                 stream.chunkCount(),
-                at.partition(),
-                at.offset(),
-                at.timeMs());
+                position.partition(),
+                position.offset(),
+                position.timeMs());
     }
 
-    private static StreamEvent released(StreamId stream, OwnerId owner, At at) {
-        return new StreamReleased(stream, owner, at.partition(), at.offset(), at.timeMs());
+    private static StreamEvent released(StreamId stream, OwnerId owner, CommandPosition position) {
+        return new StreamReleased(stream, owner, position.partition(), position.offset(), position.timeMs());
     }
 }

@@ -36,27 +36,27 @@ final class UploadAssembly {
     static Optional<ObjectRejected> check(
             Map<Integer, UploadPart> parts, List<PartReference> listed) {
         if (listed.isEmpty() || listed.size() > UploadPart.NUMBER_MAX) {
-            return refuse(Rejection.INVALID_ARGUMENT, listed.size() + " parts: expected 1..10000");
+            return reject(Rejection.INVALID_ARGUMENT, listed.size() + " parts: expected 1..10000");
         }
-        int before = 0;
+        int previousNumber = 0;
         for (PartReference reference : listed) {
-            if (reference.number() <= before) {
-                return refuse(
+            if (reference.number() <= previousNumber) {
+                return reject(
                         Rejection.INVALID_PART_ORDER,
-                        "part " + reference.number() + " after part " + before);
+                        "part " + reference.number() + " after part " + previousNumber);
             }
-            before = reference.number();
+            previousNumber = reference.number();
         }
         for (PartReference reference : listed) {
             UploadPart part = parts.get(reference.number());
             if (part == null || !part.etag().equalsIgnoreCase(reference.etag())) {
-                return refuse(
+                return reject(
                         Rejection.INVALID_PART,
                         "part " + reference.number() + " with ETag " + reference.etag());
             }
             if (reference.number() != listed.getLast().number()
                     && part.sizeBytes() < PART_BYTES_MIN) {
-                return refuse(
+                return reject(
                         Rejection.ENTITY_TOO_SMALL,
                         "part " + reference.number() + " has " + part.sizeBytes() + " bytes");
             }
@@ -88,13 +88,13 @@ final class UploadAssembly {
                 template.encryption(),
                 template.checksum() == null
                         ? Bytes.EMPTY
-                        : PartsChecksum.each(template.checksum(), chosen));
+                        : PartsChecksum.concatenate(template.checksum(), chosen));
     }
 
     /**
  * Returns whether the version's checksum matches the client's, or the client sent none.
  */
-    static boolean isExpected(
+    static boolean matchesExpectedChecksum(
             ObjectTemplate template, CompleteUpload complete, ObjectVersion version) {
         String expected = complete.checksum();
         UploadChecksum rule = template.checksum();
@@ -138,7 +138,7 @@ final class UploadAssembly {
         return part;
     }
 
-    private static Optional<ObjectRejected> refuse(Rejection why, String detail) {
-        return Optional.of(new ObjectRejected(why, detail));
+    private static Optional<ObjectRejected> reject(Rejection reason, String detail) {
+        return Optional.of(new ObjectRejected(reason, detail));
     }
 }

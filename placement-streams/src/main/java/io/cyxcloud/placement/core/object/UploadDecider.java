@@ -78,15 +78,15 @@ final class UploadDecider {
                                     row.version(), state.nameOf(row))) // The client repeated the request.
                     : noSuchUpload(complete.upload());
         }
-        Optional<ObjectRejected> refused =
+        Optional<ObjectRejected> rejection =
                 UploadAssembly.check(state.parts(), complete.parts())
-                        .or(() -> Conditions.violation(row, complete.condition()))
-                        .or(() -> Conditions.replacement(state, Math.min(complete.atMs(), logMs)));
-        if (refused.isPresent()) {
-            return Decision.reply(refused.get());
+                        .or(() -> WritePreconditions.checkCondition(row, complete.condition()))
+                        .or(() -> WritePreconditions.checkNullVersionLock(state, Math.min(complete.atMs(), logMs)));
+        if (rejection.isPresent()) {
+            return Decision.reply(rejection.get());
         }
         ObjectVersion version = UploadAssembly.assemble(upload.template(), state.parts(), complete);
-        if (!UploadAssembly.isExpected(upload.template(), complete, version)) {
+        if (!UploadAssembly.matchesExpectedChecksum(upload.template(), complete, version)) {
             return Decision.reply(
                     new ObjectRejected(
                             Rejection.BAD_DIGEST,

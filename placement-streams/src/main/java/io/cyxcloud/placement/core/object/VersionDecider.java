@@ -5,16 +5,16 @@ import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
 import io.cyxcloud.events.object.ObjectCommand.EraseObject;
 import io.cyxcloud.events.object.ObjectCommand.ExpireVersion;
 import io.cyxcloud.events.object.ObjectCommand.ForVersion;
-import io.cyxcloud.events.object.ObjectCommand.HoldObject;
-import io.cyxcloud.events.object.ObjectCommand.RetainObject;
+import io.cyxcloud.events.object.ObjectCommand.SetObjectLegalHold;
+import io.cyxcloud.events.object.ObjectCommand.SetObjectRetention;
 import io.cyxcloud.events.object.ObjectCommand.SetObjectAcl;
 import io.cyxcloud.events.object.ObjectCommand.TagObject;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
 import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
-import io.cyxcloud.events.object.ObjectEvent.ObjectHeld;
-import io.cyxcloud.events.object.ObjectEvent.ObjectRetained;
+import io.cyxcloud.events.object.ObjectEvent.ObjectLegalHoldSet;
+import io.cyxcloud.events.object.ObjectEvent.ObjectRetentionSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTagged;
 import io.cyxcloud.events.object.Retention;
 import io.cyxcloud.events.query.ObjectReply;
@@ -47,13 +47,13 @@ final class VersionDecider {
                     delete.version() != null
                             ? deleteVersion(state, delete, delete.version(), logMs)
                             : state.rules().isVersioned()
-                                    ? mark(state, delete, logMs)
+                                    ? createDeleteMarker(state, delete, logMs)
                                     : deleteCurrent(state, delete);
             case EraseObject erase -> ErasureDecider.erase(state, erase, logMs);
             case ExpireVersion expire -> ExpiryDecider.expire(state, expire, logMs);
             case TagObject tag -> tag(state, tag);
-            case RetainObject retain -> retain(state, retain, logMs);
-            case HoldObject hold -> hold(state, hold);
+            case SetObjectRetention retain -> retain(state, retain, logMs);
+            case SetObjectLegalHold hold -> hold(state, hold);
             case SetObjectAcl set -> setAcl(state, set);
         };
     }
@@ -61,22 +61,22 @@ final class VersionDecider {
     private static Decision<ObjectEvent, ObjectReply> deleteCurrent(
             ObjectState state, DeleteObject delete) {
         ObjectRow row = state.row();
-        Optional<ObjectRejected> refused = Conditions.violation(row, delete.condition());
-        if (refused.isPresent()) {
-            return Decision.reply(refused.get());
+        Optional<ObjectRejected> rejection = WritePreconditions.checkCondition(row, delete.condition());
+        if (rejection.isPresent()) {
+            return Decision.reply(rejection.get());
         }
         return row == null
                 ? Decision.reply(new ObjectAccepted())
                 : Decision.of(new ObjectAccepted(), deleted(delete, row));
     }
 
-    private static Decision<ObjectEvent, ObjectReply> mark(
+    private static Decision<ObjectEvent, ObjectReply> createDeleteMarker(
             ObjectState state, DeleteObject delete, long logMs) {
-        Optional<ObjectRejected> refused =
-                Conditions.violation(state.row(), delete.condition())
-                        .or(() -> Conditions.replacement(state, Math.min(delete.atMs(), logMs)));
-        if (refused.isPresent()) {
-            return Decision.reply(refused.get());
+        Optional<ObjectRejected> rejection =
+                WritePreconditions.checkCondition(state.row(), delete.condition())
+                        .or(() -> WritePreconditions.checkNullVersionLock(state, Math.min(delete.atMs(), logMs)));
+        if (rejection.isPresent()) {
+            return Decision.reply(rejection.get());
         }
         VersionId id = new VersionId(delete.commandId().value());
         long sequence = state.nextSequence();
@@ -97,16 +97,16 @@ final class VersionDecider {
     private static Decision<ObjectEvent, ObjectReply> deleteVersion(
             ObjectState state, DeleteObject delete, VersionName name, long logMs) {
         VersionRow target = state.find(name);
-        Optional<ObjectRejected> refused =
-                Conditions.violation(
+        Optional<ObjectRejected> rejection =
+                WritePreconditions.checkCondition(
                         target instanceof ObjectRow object ? object : null, delete.condition());
-        if (refused.isEmpty() && target != null) {
-            refused =
-                    Conditions.protection(
+        if (rejection.isEmpty() && target != null) {
+            rejection =
+                    WritePreconditions.checkObjectLock(
                             target, Math.min(delete.atMs(), logMs), delete.bypassGovernance());
         }
-        if (refused.isPresent()) {
-            return Decision.reply(refused.get());
+        if (rejection.isPresent()) {
+            return Decision.reply(rejection.get());
         }
         return target == null
                 ? Decision.reply(new ObjectAccepted(name, false))
@@ -122,7 +122,7 @@ final class VersionDecider {
                             Rejection.INVALID_ARGUMENT,
                             tag.tags().size() + " tags: expected up to " + TagObject.TAGS_MAX));
         }
-        return onObject(
+        return withTargetObject(
                 state,
                 tag,
                 row ->
@@ -141,15 +141,15 @@ final class VersionDecider {
     }
 
     private static Decision<ObjectEvent, ObjectReply> retain(
-            ObjectState state, RetainObject retain, long logMs) {
+            ObjectState state, SetObjectRetention retain, long logMs) {
         if (!state.rules().objectLock()) {
             return lockNotEnabled();
         }
-        return onObject(
+        return withTargetObject(
                 state,
                 retain,
                 row ->
-                        isLoosened(row.version().retention(), retain, logMs)
+                        weakensRetention(row.version().retention(), retain, logMs)
                                 ? Decision.reply(
                                         new ObjectRejected(
                                                 Rejection.OBJECT_LOCKED,
@@ -157,7 +157,7 @@ final class VersionDecider {
                                 : accepted(
                                         state,
                                         row,
-                                        new ObjectRetained(
+                                        new ObjectRetentionSet(
                                                 retain.bucket(),
                                                 retain.key(),
                                                 row.id(),
@@ -169,22 +169,22 @@ final class VersionDecider {
     /**
  * Returns whether the command would weaken an active retention without a valid governance bypass.
  */
-    private static boolean isLoosened(@Nullable Retention now, RetainObject retain, long logMs) {
-        Retention wanted = retain.retention();
-        if (now == null || now.untilMs() <= Math.min(retain.atMs(), logMs)) {
+    private static boolean weakensRetention(@Nullable Retention current, SetObjectRetention retain, long logMs) {
+        Retention requested = retain.retention();
+        if (current == null || current.untilMs() <= Math.min(retain.atMs(), logMs)) {
             return false;
         }
-        if (now.mode() == LockMode.GOVERNANCE && retain.bypassGovernance()) {
+        if (current.mode() == LockMode.GOVERNANCE && retain.bypassGovernance()) {
             return false;
         }
-        return wanted == null || wanted.mode() != now.mode() || wanted.untilMs() < now.untilMs();
+        return requested == null || requested.mode() != current.mode() || requested.untilMs() < current.untilMs();
     }
 
-    private static Decision<ObjectEvent, ObjectReply> hold(ObjectState state, HoldObject hold) {
+    private static Decision<ObjectEvent, ObjectReply> hold(ObjectState state, SetObjectLegalHold hold) {
         if (!state.rules().objectLock()) {
             return lockNotEnabled();
         }
-        return onObject(
+        return withTargetObject(
                 state,
                 hold,
                 row ->
@@ -193,7 +193,7 @@ final class VersionDecider {
                                 : accepted(
                                         state,
                                         row,
-                                        new ObjectHeld(
+                                        new ObjectLegalHoldSet(
                                                 hold.bucket(),
                                                 hold.key(),
                                                 row.id(),
@@ -203,11 +203,11 @@ final class VersionDecider {
     }
 
     private static Decision<ObjectEvent, ObjectReply> setAcl(ObjectState state, SetObjectAcl set) {
-        return onObject(
+        return withTargetObject(
                 state,
                 set,
                 row ->
-                        !row.id().equals(set.only())
+                        !row.id().equals(set.expectedVersion())
                                 ? Decision.reply(
                                         new ObjectRejected(
                                                 Rejection.PRECONDITION_FAILED,
@@ -226,7 +226,7 @@ final class VersionDecider {
                                                         set.atMs())));
     }
 
-    private static Decision<ObjectEvent, ObjectReply> onObject(
+    private static Decision<ObjectEvent, ObjectReply> withTargetObject(
             ObjectState state,
             ForVersion command,
             Function<ObjectRow, Decision<ObjectEvent, ObjectReply>> change) {

@@ -29,10 +29,10 @@ record NodeTree(List<Datacenter> datacenters) {
     /**
  * Returns the subtree of the datacenters that the storage class allows.
  */
-    NodeTree allowedBy(StorageClass rules) {
-        return rules.datacenters().isEmpty()
+    NodeTree allowedBy(StorageClass storageClass) {
+        return storageClass.datacenters().isEmpty()
                 ? this
-                : new NodeTree(datacenters.stream().filter(at -> rules.allows(at.name())).toList());
+                : new NodeTree(datacenters.stream().filter(at -> storageClass.allows(at.name())).toList());
     }
 
     int size() {
@@ -52,8 +52,8 @@ record NodeTree(List<Datacenter> datacenters) {
     }
 
     private static Map<String, List<NodeInfo>> group(
-            List<NodeInfo> nodes, Function<NodeInfo, String> by) {
-        return nodes.stream().collect(Collectors.groupingBy(by, TreeMap::new, Collectors.toList()));
+            List<NodeInfo> nodes, Function<NodeInfo, String> classifier) {
+        return nodes.stream().collect(Collectors.groupingBy(classifier, TreeMap::new, Collectors.toList()));
     }
 
     private static double capacity(List<NodeInfo> nodes) {

@@ -41,70 +41,70 @@ public final class Placement {
         epoch = map.epoch();
         datacenters =
                 members.stream().map(n -> n.location().datacenter()).collect(Collectors.toSet());
-        healthy = members.stream().filter(n -> n.health().takesShards()).toList();
+        healthy = members.stream().filter(n -> n.health().acceptsShards()).toList();
         healthyTree = NodeTree.of(healthy);
-        otherTree = NodeTree.of(members.stream().filter(n -> !n.health().takesShards()).toList());
+        otherTree = NodeTree.of(members.stream().filter(n -> !n.health().acceptsShards()).toList());
     }
 
     public static Placement over(ClusterMap map) {
         return new Placement(map);
     }
 
-    public PlacementChoice choose(ChunkId chunk, StorageClass rules) {
-        int total = rules.scheme().totalShards();
-        NodeTree takers = healthyTree.allowedBy(rules);
-        NodeTree others = otherTree.allowedBy(rules);
-        long datacenterCount = datacenters.stream().filter(rules::allows).count();
-        if (datacenterCount < rules.datacentersMin()) {
+    public PlacementChoice choose(ChunkId chunk, StorageClass storageClass) {
+        int total = storageClass.scheme().totalShards();
+        NodeTree writable = healthyTree.allowedBy(storageClass);
+        NodeTree others = otherTree.allowedBy(storageClass);
+        long datacenterCount = datacenters.stream().filter(storageClass::allows).count();
+        if (datacenterCount < storageClass.datacentersMin()) {
             return new TooFewNodes(
-                    "%s needs %d datacenters, there are %d".formatted(rules.label(), rules.datacentersMin(), datacenterCount));
+                    "%s needs %d datacenters, there are %d".formatted(storageClass.label(), storageClass.datacentersMin(), datacenterCount));
         }
-        int limit = rules.perDatacenterMax(datacenters);
+        int limit = storageClass.perDatacenterMax(datacenters);
         Map<String, Integer> used = new HashMap<>();
-        List<NodeInfo> chosen = new ArrayList<>(deal(takers, chunk, total, limit, used));
-        chosen.addAll(deal(others, chunk, total - chosen.size(), limit, used));
+        List<NodeInfo> chosen = new ArrayList<>(distribute(writable, chunk, total, limit, used));
+        chosen.addAll(distribute(others, chunk, total - chosen.size(), limit, used));
         if (chosen.size() < total) {
             return new TooFewNodes(
-                    "%s needs %d nodes: the %d members can hold only %d shards of a chunk".formatted(rules.label(), total, takers.size() + others.size(), chosen.size()));
+                    "%s needs %d nodes: the %d members can hold only %d shards of a chunk".formatted(storageClass.label(), total, writable.size() + others.size(), chosen.size()));
         }
-        return new Chosen(epoch, chosen, alternates(chunk, rules, chosen, limit, used));
+        return new Chosen(epoch, chosen, alternates(chunk, storageClass, chosen, limit, used));
     }
 
     /**
  * Returns up to {@code count} nodes, best ranked first, and adds them to the per-datacenter counts in {@code used}.
  */
-    private static List<NodeInfo> deal(
+    private static List<NodeInfo> distribute(
             NodeTree tree, ChunkId chunk, int count, int limit, Map<String, Integer> used) {
         if (count == 0 || tree.datacenters().isEmpty()) {
             return List.of();
         }
         List<Share> shares = new ArrayList<>();
         for (Datacenter datacenter : tree.datacenters()) {
-            int room = Math.max(0, limit - used.getOrDefault(datacenter.name(), 0));
+            int headroom = Math.max(0, limit - used.getOrDefault(datacenter.name(), 0));
             shares.add(
                     new Share(
                             datacenter.name(),
                             datacenter.capacityBytes(),
                             0,
-                            Math.min(room, datacenter.size())));
+                            Math.min(headroom, datacenter.size())));
         }
         Map<String, Integer> quotas = WeightedDraw.draw(shares, chunk, count);
-        List<NodeInfo> dealt = new ArrayList<>();
+        List<NodeInfo> assigned = new ArrayList<>();
         for (Datacenter datacenter : tree.datacenters()) {
             int quota = quotas.getOrDefault(datacenter.name(), 0);
             used.merge(datacenter.name(), quota, Integer::sum);
-            dealInside(datacenter, chunk, quota, dealt);
+            distributeWithinDatacenter(datacenter, chunk, quota, assigned);
         }
-        return ranked(dealt, chunk);
+        return ranked(assigned, chunk);
     }
 
-    private static void dealInside(
-            Datacenter datacenter, ChunkId chunk, int count, List<NodeInfo> dealt) {
+    private static void distributeWithinDatacenter(
+            Datacenter datacenter, ChunkId chunk, int count, List<NodeInfo> assigned) {
         Map<String, Integer> quotas = rackQuotas(datacenter.racks(), chunk, count);
         for (Rack rack : datacenter.racks()) {
             int quota = quotas.getOrDefault(rack.name(), 0);
             if (quota == rack.nodes().size()) {
-                dealt.addAll(rack.nodes());
+                assigned.addAll(rack.nodes());
             } else if (quota > 0) {
                 List<Share> shares = new ArrayList<>();
                 rack.nodes()
@@ -113,7 +113,7 @@ public final class Placement {
                 Map<String, Integer> drawn = WeightedDraw.draw(shares, chunk, quota);
                 rack.nodes().stream()
                         .filter(n -> drawn.getOrDefault(n.id().value(), 0) == 1)
-                        .forEach(dealt::add);
+                        .forEach(assigned::add);
             }
         }
     }
@@ -150,7 +150,7 @@ public final class Placement {
 
     private List<NodeInfo> alternates(
             ChunkId chunk,
-            StorageClass rules,
+            StorageClass storageClass,
             List<NodeInfo> chosen,
             int limit,
             Map<String, Integer> used) {
@@ -158,9 +158,9 @@ public final class Placement {
             return List.of();
         }
         Set<NodeInfo> taken = new HashSet<>(chosen);
-        List<NodeInfo> left = new ArrayList<>(healthy);
-        left.removeIf(n -> taken.contains(n) || !rules.allows(n.location().datacenter()));
-        List<NodeInfo> ranked = new ArrayList<>(ranked(left, chunk));
+        List<NodeInfo> remaining = new ArrayList<>(healthy);
+        remaining.removeIf(n -> taken.contains(n) || !storageClass.allows(n.location().datacenter()));
+        List<NodeInfo> ranked = new ArrayList<>(ranked(remaining, chunk));
         ranked.sort( // The sort is stable, so the ranking is preserved within each group.
                 Comparator.comparing(
                         n -> used.getOrDefault(n.location().datacenter(), 0) >= limit));

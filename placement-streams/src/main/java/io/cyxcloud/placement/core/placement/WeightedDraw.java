@@ -17,9 +17,9 @@ final class WeightedDraw {
     /**
  * An item that is drawn between {@code countMin} and {@code countMax} times.
  */
-    record Share(String name, double weight, int least, int most) {
+    record Share(String name, double weight, int countMin, int countMax) {
         boolean allows(double times) {
-            return least <= times && times <= most;
+            return countMin <= times && times <= countMax;
         }
     }
 
@@ -31,25 +31,25 @@ final class WeightedDraw {
  * Returns how often each share is drawn. The counts add up to {@code count}, or to the sum of the maximums if that is smaller.
  */
     static Map<String, Integer> draw(List<Share> shares, ChunkId chunk, int count) {
-        int most = shares.stream().mapToInt(Share::most).sum();
-        double[] expected = expected(shares, Math.min(count, most));
+        int countMax = shares.stream().mapToInt(Share::countMax).sum();
+        double[] expected = expected(shares, Math.min(count, countMax));
         Map<String, Integer> counts = new LinkedHashMap<>();
         List<Candidate> candidates = new ArrayList<>();
-        int left = Math.min(count, most);
+        int remaining = Math.min(count, countMax);
         for (int i = 0; i < expected.length; i++) {
-            int whole = (int) Math.floor(expected[i] + ROUNDING);
-            double fraction = expected[i] - whole;
+            int integerPart = (int) Math.floor(expected[i] + ROUNDING);
+            double fraction = expected[i] - integerPart;
             String name = shares.get(i).name();
-            counts.put(name, whole);
-            left -= whole;
+            counts.put(name, integerPart);
+            remaining -= integerPart;
             if (fraction > ROUNDING) {
                 candidates.add(new Candidate(name, uniform(chunk, name), fraction));
             }
         }
-        ToDoubleFunction<Candidate> rank = rank(left, candidates.size());
+        ToDoubleFunction<Candidate> rank = rank(remaining, candidates.size());
         candidates.stream()
                 .sorted(Comparator.comparingDouble(rank).thenComparing(Candidate::name))
-                .limit(left)
+                .limit(remaining)
                 .forEach(winner -> counts.merge(winner.name(), 1, Integer::sum));
         return counts;
     }
@@ -58,9 +58,9 @@ final class WeightedDraw {
  * Computes expected counts by water-filling: c * weight, clamped to each share's bounds, with c chosen so that the sum is {@code count}.
  */
     private static double[] expected(List<Share> shares, int count) {
-        double plain = count / shares.stream().mapToDouble(Share::weight).sum();
-        if (shares.stream().allMatch(share -> share.allows(plain * share.weight()))) {
-            return shares.stream().mapToDouble(share -> plain * share.weight()).toArray();
+        double unclampedScale = count / shares.stream().mapToDouble(Share::weight).sum();
+        if (shares.stream().allMatch(share -> share.allows(unclampedScale * share.weight()))) {
+            return shares.stream().mapToDouble(share -> unclampedScale * share.weight()).toArray();
         }
         double low = 0;
         double high = 1;
@@ -77,18 +77,18 @@ final class WeightedDraw {
         }
         double[] expected = new double[shares.size()];
         for (int i = 0; i < expected.length; i++) {
-            expected[i] = at(shares.get(i), high, shares);
+            expected[i] = clampedCount(shares.get(i), high, shares);
         }
         return expected;
     }
 
     private static double sum(List<Share> shares, double scale) {
-        return shares.stream().mapToDouble(share -> at(share, scale, shares)).sum();
+        return shares.stream().mapToDouble(share -> clampedCount(share, scale, shares)).sum();
     }
 
-    private static double at(Share share, double scale, List<Share> shares) {
+    private static double clampedCount(Share share, double scale, List<Share> shares) {
         double weight = share.weight() / shares.getFirst().weight();
-        return Math.clamp(scale * weight, share.least(), share.most());
+        return Math.clamp(scale * weight, share.countMin(), share.countMax());
     }
 
     /**
@@ -112,11 +112,11 @@ final class WeightedDraw {
         return z ^ (z >>> 31);
     }
 
-    private static ToDoubleFunction<Candidate> rank(int drawn, int of) {
+    private static ToDoubleFunction<Candidate> rank(int drawn, int candidateCount) {
         if (drawn == 1) {
             return c -> -StrictMath.log(1 - c.u()) / c.fraction();
         }
-        if (drawn == of - 1) {
+        if (drawn == candidateCount - 1) {
             return c -> StrictMath.log(c.u()) / (1 - c.fraction());
         }
         return c -> c.u() / (1 - c.u()) * ((1 - c.fraction()) / c.fraction());

@@ -86,8 +86,8 @@ public record PartitionClock(long timeMs, ClockRow row) {
      * version counts from its as-of time, which is later than its log time within a forward jump.
      */
     public long leaseMs(ObjectCommand command) {
-        return command instanceof CommitObject commit && commit.restoredMs() > 0
-                ? timeMs + commit.restoredMs() - logMs(commit.restoredMs())
+        return command instanceof CommitObject commit && commit.restoredFromMs() > 0
+                ? timeMs + commit.restoredFromMs() - logMs(commit.restoredFromMs())
                 : timeMs;
     }
 

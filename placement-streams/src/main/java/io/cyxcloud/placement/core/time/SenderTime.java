@@ -31,7 +31,7 @@ public final class SenderTime {
                             c.version().withModifiedMs(logMs),
                             c.condition(),
                             c.method(),
-                            c.restoredMs());
+                            c.restoredFromMs());
             case StartUpload c when c.atMs() < oldestMs ->
                     new StartUpload(
                             c.commandId(), c.bucket(), c.key(), c.upload(), c.template(), logMs);

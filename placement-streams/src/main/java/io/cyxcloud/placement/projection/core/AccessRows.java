@@ -8,7 +8,7 @@ import io.cyxcloud.events.access.AccessRecord;
 final class AccessRows {
     private AccessRows() {}
 
-    static void write(AccessRecord request, RecordAt at, Changes out) {
+    static void write(AccessRecord request, RecordCoordinates at, RowChanges out) {
         out.put(
                 Tables.ACCESS_LOG,
                 Tables.LOG_PARTITION.is(at.partition()),
@@ -20,7 +20,7 @@ final class AccessRows {
                 Tables.KEY.is(request.key()),
                 Tables.STATUS.is(request.status()),
                 Tables.ERROR_CODE.is(request.errorCode()),
-                Tables.CUT_OFF.is(request.cutOff()),
+                Tables.CUT_OFF.is(request.responseIncomplete()),
                 Tables.DURATION_US.is(request.durationUs()),
                 Tables.BYTES_IN.is(request.bytesIn()),
                 Tables.BYTES_OUT.is(request.bytesOut()),

@@ -4,7 +4,7 @@ import io.cyxcloud.events.bucket.BucketEvent;
 import io.cyxcloud.events.bucket.BucketEvent.BucketConfigured;
 import io.cyxcloud.events.bucket.BucketEvent.BucketCreated;
 import io.cyxcloud.events.bucket.BucketEvent.BucketDeleted;
-import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionBegun;
+import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionStarted;
 import io.cyxcloud.events.bucket.BucketEvent.BucketDeletionCancelled;
 import io.cyxcloud.events.bucket.BucketEvent.BucketRulesAnnounced;
 import io.cyxcloud.events.bucket.BucketEvent.BucketRulesChanged;
@@ -13,7 +13,7 @@ import io.cyxcloud.events.identity.IdentityEvent;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyCreated;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyDeleted;
 import io.cyxcloud.events.identity.IdentityEvent.AccessKeyStatusChanged;
-import io.cyxcloud.events.identity.IdentityEvent.OfEntity;
+import io.cyxcloud.events.identity.IdentityEvent.ForEntity;
 import io.cyxcloud.events.identity.IdentityEvent.UserCreated;
 import io.cyxcloud.events.identity.IdentityEvent.UserDeleted;
 import io.cyxcloud.events.identity.IdentityEvent.UserQuotaSet;
@@ -24,7 +24,7 @@ import io.cyxcloud.events.identity.IdentityEvent.UserQuotaSet;
 final class BucketRows {
     private BucketRows() {}
 
-    static void write(BucketEvent event, RecordAt at, Changes out) {
+    static void write(BucketEvent event, RecordCoordinates at, RowChanges out) {
         switch (event) {
             case BucketCreated created ->
                     out.put(
@@ -51,14 +51,14 @@ final class BucketRows {
                             Tables.BUCKETS,
                             Tables.BUCKET_ID.is(deleted.bucket().value()),
                             Tables.DELETED_AT.is(deleted.atMs()));
-            case BucketDeletionBegun _,
+            case BucketDeletionStarted _,
                     BucketDeletionCancelled _,
                     BucketConfigured _,
                     BucketRulesAnnounced _ -> {}
         }
     }
 
-    static void write(IdentityEvent event, RecordAt at, Changes out) {
+    static void write(IdentityEvent event, RecordCoordinates at, RowChanges out) {
         switch (event) {
             case UserCreated created ->
                     out.put(
@@ -75,7 +75,7 @@ final class BucketRows {
                     AccessKeyCreated _,
                     AccessKeyStatusChanged _,
                     AccessKeyDeleted _,
-                    OfEntity _ -> {}
+                    ForEntity _ -> {}
         }
     }
 }

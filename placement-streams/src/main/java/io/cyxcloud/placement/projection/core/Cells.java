@@ -14,7 +14,7 @@ final class Cells {
     /**
  * Returns the cells of a shard event: the shard's id, the record's position and {@code more}.
  */
-    static Cell[] of(ShardId shard, RecordAt at, Cell... more) {
+    static Cell[] of(ShardId shard, RecordCoordinates at, Cell... more) {
         return of(
                 shard,
                 with(

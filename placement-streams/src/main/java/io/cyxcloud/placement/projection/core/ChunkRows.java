@@ -7,10 +7,10 @@ import io.cyxcloud.events.chunk.ChunkEvent.ChunkLost;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkReleased;
 import io.cyxcloud.events.chunk.ChunkEvent.QuorumMissing;
 import io.cyxcloud.events.chunk.ChunkEvent.QuorumSatisfied;
-import io.cyxcloud.events.chunk.ChunkEvent.ShardsLeaving;
+import io.cyxcloud.events.chunk.ChunkEvent.ShardsDraining;
 import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
-import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveOrdered;
+import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveRequested;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardRedirected;
 import io.cyxcloud.events.chunk.PlacementEvent.StreamAbandoned;
 import io.cyxcloud.events.chunk.ShardEvent;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class ChunkRows {
     private ChunkRows() {}
 
-    static void write(PlacementEvent event, RecordAt at, Changes out) {
+    static void write(PlacementEvent event, RecordCoordinates at, RowChanges out) {
         switch (event) {
             case ChunkPlaced placed ->
                     out.merge(
@@ -51,7 +51,7 @@ final class ChunkRows {
                                     Tables.EVENT.is("redirected"),
                                     Tables.FROM_NODE.is(redirected.from().value()),
                                     Tables.TO_NODE.is(redirected.to().value())));
-            case ShardMoveOrdered ordered ->
+            case ShardMoveRequested ordered ->
                     out.put(
                             Tables.SHARD_MOVES,
                             Cells.of(
@@ -64,7 +64,7 @@ final class ChunkRows {
         }
     }
 
-    static void write(ShardEvent event, RecordAt at, Changes out) {
+    static void write(ShardEvent event, RecordCoordinates at, RowChanges out) {
         switch (event) {
             case ShardStored stored ->
                     out.put(
@@ -74,65 +74,65 @@ final class ChunkRows {
                                     Tables.NODE.is(stored.node().value()),
                                     Tables.SIZE_BYTES.is((long) stored.sizeBytes()),
                                     Tables.STORED_AT.is(stored.atMs())));
-            case ShardMissing missing -> lost(event, "missing", missing.reporter(), null, at, out);
+            case ShardMissing missing -> recordLoss(event, "missing", missing.reporter(), null, at, out);
             case ShardCorrupt corrupt ->
-                    lost(event, "corrupt", corrupt.reporter(), corrupt.detail(), at, out);
-            case ShardDeleted _ -> gone(event, out);
+                    recordLoss(event, "corrupt", corrupt.reporter(), corrupt.detail(), at, out);
+            case ShardDeleted _ -> deleteShardRow(event, out);
             case ShardRetired _ -> {} // The row stays until the node reports ShardDeleted.
         }
     }
 
-    static void write(ChunkEvent event, RecordAt at, Changes out) {
-        Cell[] half =
+    static void write(ChunkEvent event, RecordCoordinates at, RowChanges out) {
+        Cell[] healthCells =
                 switch (event) {
                     case QuorumSatisfied quorum -> health("writing", quorum.storedCount(), 0, at);
                     case ChunkComplete _ -> health("complete", null, 0, at);
                     case ChunkDegraded degraded ->
-                            health("degraded", degraded.leftCount(), degraded.missing().size(), at);
+                            health("degraded", degraded.availableCount(), degraded.missing().size(), at);
                     case QuorumMissing missing ->
                             health("below quorum", missing.storedCount(), null, at);
                     case ChunkReleased _ -> health("released", null, null, at);
                     case ChunkLost _ -> new Cell[] {Tables.HEALTH.is("lost")};
-                    case ShardsLeaving leaving ->
-                            new Cell[] {Tables.SHARDS_LEAVING.is(leaving.leaving().size())};
+                    case ShardsDraining leaving ->
+                            new Cell[] {Tables.SHARDS_LEAVING.is(leaving.draining().size())};
                 };
-        out.merge(Tables.CHUNKS, Cells.of(event.chunk(), half));
+        out.merge(Tables.CHUNKS, Cells.of(event.chunk(), healthCells));
     }
 
     /**
  * Returns the health columns. The count of draining shards is reset, because a separate event follows if there are any.
  */
     private static Cell[] health(
-            String health, @Nullable Integer left, @Nullable Integer missing, RecordAt at) {
+            String health, @Nullable Integer available, @Nullable Integer missing, RecordCoordinates at) {
         return new Cell[] {
             Tables.HEALTH.is(health),
-            Tables.SHARDS_LEFT.is(left),
+            Tables.SHARDS_LEFT.is(available),
             Tables.SHARDS_MISSING.is(missing),
             Tables.SHARDS_LEAVING.is(0),
             Tables.HEALTH_AT.is(at.timeMs())
         };
     }
 
-    private static void gone(ShardEvent event, Changes out) {
+    private static void deleteShardRow(ShardEvent event, RowChanges out) {
         out.delete(Tables.SHARDS, Cells.of(event.shard(), Tables.NODE.is(event.node().value())));
     }
 
-    private static void lost(
+    private static void recordLoss(
             ShardEvent event,
-            String what,
+            String lossKind,
             String reporter,
-            @Nullable String why,
-            RecordAt at,
-            Changes out) {
-        gone(event, out);
+            @Nullable String reason,
+            RecordCoordinates at,
+            RowChanges out) {
+        deleteShardRow(event, out);
         out.put(
                 Tables.SHARD_LOSSES,
                 Cells.of(
                         event.shard(),
                         at,
-                        Tables.EVENT.is(what),
+                        Tables.EVENT.is(lossKind),
                         Tables.NODE.is(event.node().value()),
                         Tables.REPORTER.is(reporter),
-                        Tables.REASON.is(why)));
+                        Tables.REASON.is(reason)));
     }
 }

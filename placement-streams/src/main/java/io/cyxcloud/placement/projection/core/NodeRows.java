@@ -3,7 +3,7 @@ package io.cyxcloud.placement.projection.core;
 import io.cyxcloud.events.node.Heartbeat;
 import io.cyxcloud.events.node.NodeEvent;
 import io.cyxcloud.events.node.NodeEvent.DrainCancelled;
-import io.cyxcloud.events.node.NodeEvent.MaintenanceBegun;
+import io.cyxcloud.events.node.NodeEvent.MaintenanceStarted;
 import io.cyxcloud.events.node.NodeEvent.MaintenanceEnded;
 import io.cyxcloud.events.node.NodeEvent.NodeDegraded;
 import io.cyxcloud.events.node.NodeEvent.NodeDraining;
@@ -13,12 +13,12 @@ import io.cyxcloud.events.node.NodeEvent.NodeOffline;
 import io.cyxcloud.events.node.NodeEvent.NodeRemoved;
 import io.cyxcloud.events.node.NodeEvent.NodeReturned;
 import io.cyxcloud.events.node.NodeEvent.NodeSuspected;
-import io.cyxcloud.events.node.NodeEvent.OrderAnswered;
+import io.cyxcloud.events.node.NodeEvent.AdminCommandDecided;
 import io.cyxcloud.events.node.NodeEvent.RebalancePaused;
 import io.cyxcloud.events.node.NodeEvent.RebalanceResumed;
 import io.cyxcloud.events.value.ClusterMap;
 import io.cyxcloud.events.value.NodeInfo;
-import io.cyxcloud.events.value.NodeOrder;
+import io.cyxcloud.events.value.AdminState;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 final class NodeRows {
     private NodeRows() {}
 
-    static void write(ClusterMap map, RecordAt at, Changes out) {
+    static void write(ClusterMap map, RecordCoordinates at, RowChanges out) {
         for (NodeInfo node : map.nodes()) {
-            NodeOrder order = node.order();
+            AdminState order = node.adminState();
             out.merge(
                     Tables.NODES,
                     Tables.NODE.is(node.id().value()),
@@ -43,17 +43,17 @@ final class NodeRows {
         }
     }
 
-    static void write(Heartbeat heartbeat, RecordAt at, Changes out) {
+    static void write(Heartbeat heartbeat, RecordCoordinates at, RowChanges out) {
         out.merge(
                 Tables.NODES,
                 Tables.NODE.is(heartbeat.node().value()),
                 Tables.USED_BYTES.is(heartbeat.usedBytes()),
-                Tables.KEPT_BYTES.is(heartbeat.keptBytes()),
+                Tables.KEPT_BYTES.is(heartbeat.retainedBytes()),
                 Tables.SOFTWARE.is(heartbeat.softwareVersion()),
                 Tables.HEARD_AT.is(at.timeMs()));
     }
 
-    static void write(NodeEvent event, RecordAt at, Changes out) {
+    static void write(NodeEvent event, RecordCoordinates at, RowChanges out) {
         out.put(
                 Tables.NODE_EVENTS,
                 Tables.LOG_PARTITION.is(at.partition()),
@@ -72,14 +72,14 @@ final class NodeRows {
         return switch (event) {
             case NodeFailed failed -> failed.reason();
             case NodeDegraded degraded -> degraded.reason();
-            case OrderAnswered answered -> answered.refusal();
+            case AdminCommandDecided answered -> answered.rejection();
             case NodeSuspected suspected -> "silent for " + suspected.silentMs() + " ms";
             case NodeJoined _,
                     NodeReturned _,
                     NodeDraining _,
                     DrainCancelled _,
                     NodeOffline _,
-                    MaintenanceBegun _,
+                    MaintenanceStarted _,
                     MaintenanceEnded _,
                     NodeRemoved _,
                     RebalancePaused _,

@@ -1,20 +1,20 @@
 package io.cyxcloud.placement.projection.core;
 
-import io.cyxcloud.events.object.AccessList;
+import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.events.object.ObjectBody;
 import io.cyxcloud.events.object.ObjectBody.Inline;
 import io.cyxcloud.events.object.ObjectBody.Streamed;
 import io.cyxcloud.events.object.ObjectEvent;
 import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
-import io.cyxcloud.events.object.ObjectEvent.BucketSealed;
-import io.cyxcloud.events.object.ObjectEvent.BucketUnsealed;
+import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
+import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
 import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
 import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectErased;
-import io.cyxcloud.events.object.ObjectEvent.ObjectHeld;
-import io.cyxcloud.events.object.ObjectEvent.ObjectRetained;
+import io.cyxcloud.events.object.ObjectEvent.ObjectLegalHoldSet;
+import io.cyxcloud.events.object.ObjectEvent.ObjectRetentionSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTagged;
 import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
 import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
@@ -40,10 +40,10 @@ import org.jspecify.annotations.Nullable;
 final class ObjectRows {
     private ObjectRows() {}
 
-    static void write(ObjectEvent event, RecordAt at, Changes out) {
+    static void write(ObjectEvent event, RecordCoordinates at, RowChanges out) {
         switch (event) {
             case ObjectCommitted committed -> committed(committed, out);
-            case DeleteMarkerCreated created -> marked(created, out);
+            case DeleteMarkerCreated created -> markerCreated(created, out);
             case ObjectDeleted deleted ->
                     out.delete(
                             Tables.OBJECTS,
@@ -55,13 +55,13 @@ final class ObjectRows {
                             id(tagged.bucket(), tagged.key()),
                             Tables.SEQUENCE.is(tagged.sequence()),
                             Tables.TAGS.is(tagged.tags()));
-            case ObjectRetained retained ->
+            case ObjectRetentionSet retained ->
                     out.update(
                             Tables.OBJECTS,
                             id(retained.bucket(), retained.key()),
                             Tables.SEQUENCE.is(retained.sequence()),
                             Tables.RETAINED_UNTIL.is(until(retained.retention())));
-            case ObjectHeld held ->
+            case ObjectLegalHoldSet held ->
                     out.update(
                             Tables.OBJECTS,
                             id(held.bucket(), held.key()),
@@ -88,15 +88,15 @@ final class ObjectRows {
                             Tables.PART_NUMBER.is(committed.part().number()),
                             Tables.SIZE_BYTES.is(committed.part().sizeBytes()),
                             Tables.MODIFIED_AT.is(committed.part().modifiedMs()));
-            case UploadCompleted completed -> ended(completed.upload(), out);
-            case UploadAborted aborted -> ended(aborted.upload(), out);
-            case ObjectErased _, BucketSealed _, BucketUnsealed _, BucketRulesApplied _ -> {}
+            case UploadCompleted completed -> deleteUpload(completed.upload(), out);
+            case UploadAborted aborted -> deleteUpload(aborted.upload(), out);
+            case ObjectErased _, BucketFenced _, BucketUnfenced _, BucketRulesApplied _ -> {}
         }
     }
 
-    private static void committed(ObjectCommitted event, Changes out) {
+    private static void committed(ObjectCommitted event, RowChanges out) {
         ObjectVersion version = event.version();
-        replaceNull(event.bucket(), event.key(), event.sequence(), event.nullVersion(), out);
+        deletePreviousNullVersion(event.bucket(), event.key(), event.sequence(), event.nullVersion(), out);
         out.put(
                 Tables.OBJECTS,
                 id(event.bucket(), event.key()),
@@ -118,8 +118,8 @@ final class ObjectRows {
                 Tables.STREAMS.is(streams(version.body())));
     }
 
-    private static void marked(DeleteMarkerCreated event, Changes out) {
-        replaceNull(event.bucket(), event.key(), event.sequence(), event.nullVersion(), out);
+    private static void markerCreated(DeleteMarkerCreated event, RowChanges out) {
+        deletePreviousNullVersion(event.bucket(), event.key(), event.sequence(), event.nullVersion(), out);
         out.put(
                 Tables.OBJECTS,
                 id(event.bucket(), event.key()),
@@ -135,14 +135,14 @@ final class ObjectRows {
     /**
  * Deletes the key's previous null version, since a key has only one. In a never-versioned bucket its sequence is always 0, so the new row overwrites it.
  */
-    private static void replaceNull(
-            BucketId bucket, String key, long sequence, boolean nullVersion, Changes out) {
+    private static void deletePreviousNullVersion(
+            BucketId bucket, String key, long sequence, boolean nullVersion, RowChanges out) {
         if (nullVersion && sequence > 0) {
             out.clear(Tables.OBJECTS, id(bucket, key), Tables.VERSION_ID.is(NullVersion.NULL_TEXT));
         }
     }
 
-    private static void ended(UploadId upload, Changes out) {
+    private static void deleteUpload(UploadId upload, RowChanges out) {
         out.clear(Tables.UPLOAD_PARTS, Tables.UPLOAD_ID.is(upload.value()));
         out.delete(Tables.UPLOADS, Tables.UPLOAD_ID.is(upload.value()));
     }
@@ -165,7 +165,7 @@ final class ObjectRows {
         };
     }
 
-    private static @Nullable String owner(@Nullable AccessList acl) {
+    private static @Nullable String owner(@Nullable Acl acl) {
         return acl == null ? null : acl.owner();
     }
 

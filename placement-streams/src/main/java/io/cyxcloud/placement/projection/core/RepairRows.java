@@ -16,7 +16,7 @@ import io.cyxcloud.placement.projection.core.Column.Cell;
 final class RepairRows {
     private RepairRows() {}
 
-    static void write(RepairCommand command, RecordAt at, Changes out) {
+    static void write(RepairCommand command, RecordCoordinates at, RowChanges out) {
         switch (command) {
             case RepairScheduled scheduled -> {
                 for (ShardTarget target : scheduled.targets()) {
@@ -33,11 +33,11 @@ final class RepairRows {
         }
     }
 
-    static void write(RepairEvent event, RecordAt at, Changes out) {
+    static void write(RepairEvent event, RecordCoordinates at, RowChanges out) {
         out.put(Tables.REPAIRS, outcome(event, at));
     }
 
-    private static Cell[] outcome(RepairEvent event, RecordAt at) {
+    private static Cell[] outcome(RepairEvent event, RecordCoordinates at) {
         return switch (event) {
             case ShardRelocated moved ->
                     Cells.of(

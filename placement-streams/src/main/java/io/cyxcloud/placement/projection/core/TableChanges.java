@@ -1,6 +1,6 @@
 package io.cyxcloud.placement.projection.core;
 
-import io.cyxcloud.placement.projection.core.Change.Kind;
+import io.cyxcloud.placement.projection.core.RowChange.Kind;
 import io.cyxcloud.placement.projection.core.Column.Cell;
 import java.util.Arrays;
 import java.util.Collection;
@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TableChanges {
     private final Table table;
-    private final Set<List<Cell>> clearings = new LinkedHashSet<>();
+    private final Set<List<Cell>> bulkDeletes = new LinkedHashSet<>();
 
     /**
  * Indexed by the first key column, which bulk deletes match on, and then by the full key.
  */
-    private final Map<Object, Map<List<Object>, Change>> rows = new LinkedHashMap<>();
+    private final Map<Object, Map<List<Object>, RowChange>> rows = new LinkedHashMap<>();
 
     TableChanges(Table table) {
         this.table = table;
@@ -37,14 +37,14 @@ public final class TableChanges {
     /**
  * Returns the bulk deletes. Each removes the pre-existing rows that match all of its cells.
  */
-    public Collection<List<Cell>> clearings() {
-        return clearings;
+    public Collection<List<Cell>> bulkDeletes() {
+        return bulkDeletes;
     }
 
     /**
  * Passes each row's key, in key column order, and its change to the consumer.
  */
-    public void forEach(BiConsumer<List<Object>, Change> consumer) {
+    public void forEach(BiConsumer<List<Object>, RowChange> consumer) {
         rows.values().forEach(group -> group.forEach(consumer));
     }
 
@@ -60,25 +60,25 @@ public final class TableChanges {
                                         values.remove(column), () -> table + " lacks a value for key column " + column))
                         .toList();
         rows.computeIfAbsent(key.getFirst(), _ -> new LinkedHashMap<>())
-                .merge(key, new Change(kind, values), Change::then);
+                .merge(key, new RowChange(kind, values), RowChange::andThen);
     }
 
     /**
  * Adds a bulk delete. The first cell must be for the first key column.
  */
     void clear(Cell... cells) {
-        clearings.add(List.of(cells));
-        Map<List<Object>, Change> group = rows.get(Objects.requireNonNull(cells[0].value()));
+        bulkDeletes.add(List.of(cells));
+        Map<List<Object>, RowChange> group = rows.get(Objects.requireNonNull(cells[0].value()));
         if (group != null) {
             group.replaceAll((key, change) ->
                     change.kind() == Kind.PUT
-                                    && Arrays.stream(cells).allMatch(cell -> has(key, change, cell))
-                            ? Change.DELETED
+                                    && Arrays.stream(cells).allMatch(cell -> matches(key, change, cell))
+                            ? RowChange.DELETED
                             : change);
         }
     }
 
-    private boolean has(List<Object> key, Change change, Cell cell) {
+    private boolean matches(List<Object> key, RowChange change, Cell cell) {
         int index = table.key().indexOf(cell.column());
         Object value = index >= 0 ? key.get(index) : change.values().get(cell.column());
         return Objects.equals(value, cell.value());

@@ -116,7 +116,7 @@ public final class Tables {
                     KEPT_BYTES,
                     SOFTWARE,
                     HEARD_AT);
-    public static final Table NODE_EVENTS = facts("node_events", NODE, EVENT, REASON);
+    public static final Table NODE_EVENTS = eventTable("node_events", NODE, EVENT, REASON);
     public static final Table USERS =
             table("users", List.of(OWNER_ID), NAME, CREATED_AT, DELETED_AT);
     public static final Table BUCKETS =
@@ -175,7 +175,7 @@ public final class Tables {
                     SIZE_BYTES,
                     STORED_AT);
     public static final Table SHARD_LOSSES =
-            facts(
+            eventTable(
                     "shard_losses",
                     STREAM_ID,
                     CHUNK_INDEX,
@@ -185,7 +185,7 @@ public final class Tables {
                     REPORTER,
                     REASON);
     public static final Table SHARD_MOVES =
-            facts(
+            eventTable(
                     "shard_moves",
                     STREAM_ID,
                     CHUNK_INDEX,
@@ -205,7 +205,7 @@ public final class Tables {
                     ATTEMPT,
                     REASON);
     public static final Table REPAIRS =
-            facts(
+            eventTable(
                     "repairs",
                     STREAM_ID,
                     CHUNK_INDEX,
@@ -225,10 +225,10 @@ public final class Tables {
                     BYTE_HOURS,
                     REQUESTS,
                     EGRESS_BYTES);
-    public static final Table USAGE_CLOSINGS = facts("usage_closings", DAY, STATEMENT);
+    public static final Table USAGE_CLOSINGS = eventTable("usage_closings", DAY, STATEMENT);
 
     public static final Table ACCESS_LOG =
-            facts(
+            eventTable(
                     "access_log",
                     REQUEST_ID,
                     OPERATION,
@@ -273,7 +273,7 @@ public final class Tables {
     /**
  * Returns a table with one row per log record.
  */
-    private static Table facts(String name, Column<?>... others) {
+    private static Table eventTable(String name, Column<?>... others) {
         return table(
                 name,
                 List.of(LOG_PARTITION, LOG_OFFSET),

@@ -3,7 +3,7 @@ package io.cyxcloud.placement.projection.core;
 import io.cyxcloud.events.usage.AccountUsage;
 import io.cyxcloud.events.usage.UsageEvent;
 import io.cyxcloud.events.usage.UsageEvent.DayClosed;
-import io.cyxcloud.events.usage.UsageEvent.UsageStated;
+import io.cyxcloud.events.usage.UsageEvent.UsageRecorded;
 import java.util.Locale;
 
 /**
@@ -12,9 +12,9 @@ import java.util.Locale;
 final class UsageRows {
     private UsageRows() {}
 
-    static void write(UsageEvent event, RecordAt at, Changes out) {
+    static void write(UsageEvent event, RecordCoordinates at, RowChanges out) {
         switch (event) {
-            case UsageStated stated -> {
+            case UsageRecorded stated -> {
                 AccountUsage usage = stated.usage();
                 out.put(
                         Tables.USAGE_LINES,

@@ -1,6 +1,6 @@
--- The event log as tables. Each row follows from the log alone; `cyxcloud projection reset` makes all of them anew.
+-- Relational projection of the event log. All rows are derived from the log; `cyxcloud projection reset` rebuilds them.
 
--- How far each partition is folded; written in the transaction of the rows that follow from it.
+-- The consumed offset of each partition, committed in the same transaction as the derived rows.
 create table projection_positions (
     topic text not null,
     topic_id text not null,

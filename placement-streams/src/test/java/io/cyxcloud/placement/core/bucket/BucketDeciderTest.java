@@ -63,18 +63,18 @@ class BucketDeciderTest {
                 Given.command(40 + deletion), "b", Given.deletion(deletion), 300);
     }
 
-    private static void rejects(BucketReply reply, Rejection reason) {
+    private static void assertRejected(BucketReply reply, Rejection reason) {
         assertThat(reply)
                 .isInstanceOfSatisfying(
                         BucketRejected.class, r -> assertThat(r.reason()).isEqualTo(reason));
     }
 
     @Test
-    void aBucketIsMadeOnceAndARetryRepliesTheSame() {
+    void createIsIdempotentForSameCommand() {
         BucketReply first = when(create(1));
         assertThat(first).isInstanceOf(BucketDone.class);
         assertThat(when(create(1))).isEqualTo(first);
-        rejects(when(create(2)), Rejection.BUCKET_EXISTS);
+        assertRejected(when(create(2)), Rejection.BUCKET_EXISTS);
     }
 
     @Test
@@ -85,8 +85,8 @@ class BucketDeciderTest {
                 .isEqualTo(new BucketDeleting(Given.deletion(1), 200));
         assertThat(when(finish(1))).isInstanceOf(BucketDone.class);
         assertThat(row).isNull();
-        rejects(when(finish(1)), Rejection.NO_SUCH_BUCKET);
-        rejects(when(begin(2)), Rejection.NO_SUCH_BUCKET);
+        assertRejected(when(finish(1)), Rejection.NO_SUCH_BUCKET);
+        assertRejected(when(begin(2)), Rejection.NO_SUCH_BUCKET);
     }
 
     @Test
@@ -94,11 +94,11 @@ class BucketDeciderTest {
         var _ = when(create(1));
         var _ = when(begin(1));
         var _ = when(begin(2));
-        rejects(when(finish(1)), Rejection.DELETION_SUPERSEDED);
-        rejects(when(cancel(1)), Rejection.DELETION_SUPERSEDED);
+        assertRejected(when(finish(1)), Rejection.DELETION_SUPERSEDED);
+        assertRejected(when(cancel(1)), Rejection.DELETION_SUPERSEDED);
         assertThat(when(cancel(2))).isInstanceOf(BucketDone.class);
         assertThat(requireNonNull(row).state()).isEqualTo(new BucketActive());
-        rejects(when(finish(2)), Rejection.DELETION_SUPERSEDED);
+        assertRejected(when(finish(2)), Rejection.DELETION_SUPERSEDED);
     }
 
     private static SetBucketVersioning versioning(long command, BucketVersioning wanted) {
@@ -110,30 +110,30 @@ class BucketDeciderTest {
     }
 
     @Test
-    void versioningIsEnabledAndSuspendedButNeverForgotten() {
+    void versioningCanBeSuspendedButNotRemoved() {
         when(create(1));
         assertThat(rules(when(versioning(1, BucketVersioning.ENABLED))))
                 .isEqualTo(new BucketRules(1, BucketVersioning.ENABLED, false, null));
         assertThat(rules(when(versioning(2, BucketVersioning.ENABLED))).revision()).isEqualTo(1);
         assertThat(rules(when(versioning(3, BucketVersioning.SUSPENDED))))
                 .isEqualTo(new BucketRules(2, BucketVersioning.SUSPENDED, false, null));
-        rejects(when(versioning(4, BucketVersioning.UNVERSIONED)), Rejection.INVALID_BUCKET_STATE);
+        assertRejected(when(versioning(4, BucketVersioning.UNVERSIONED)), Rejection.INVALID_BUCKET_STATE);
     }
 
     @Test
-    void objectLockNeedsVersioningAndKeepsIt() {
+    void objectLockRequiresVersioningAndPreventsSuspension() {
         when(create(1));
         DefaultRetention day = new DefaultRetention(LockMode.GOVERNANCE, 1, 0);
         SetObjectLock lock = new SetObjectLock(Given.command(60), "b", day, 400, Given.BUCKET);
-        rejects(when(lock), Rejection.INVALID_BUCKET_STATE);
+        assertRejected(when(lock), Rejection.INVALID_BUCKET_STATE);
         when(versioning(1, BucketVersioning.ENABLED));
         assertThat(rules(when(lock)))
                 .isEqualTo(new BucketRules(2, BucketVersioning.ENABLED, true, day));
-        rejects(when(versioning(2, BucketVersioning.SUSPENDED)), Rejection.INVALID_BUCKET_STATE);
+        assertRejected(when(versioning(2, BucketVersioning.SUSPENDED)), Rejection.INVALID_BUCKET_STATE);
     }
 
     @Test
-    void onlyTheRevisionThereIsCanBeAnnounced() {
+    void onlyExistingRevisionCanBeConfirmed() {
         when(create(1));
         when(versioning(1, BucketVersioning.ENABLED));
         assertThat(requireNonNull(row).isAnnounced()).isFalse();
@@ -148,7 +148,7 @@ class BucketDeciderTest {
     }
 
     @Test
-    void aBucketIsCreatedWithObjectLockOrNotAtAll() {
+    void createEnablesObjectLockAtomically() {
         CreateBucket locked =
                 new CreateBucket(Given.command(1), "b", Given.BUCKET, "me", "", 100, true);
         assertThat(rules(when(locked)))
@@ -157,18 +157,18 @@ class BucketDeciderTest {
     }
 
     @Test
-    void aSettingIsOfTheBucketItWasMeantFor() {
+    void rejectsSettingForDifferentBucketId() {
         when(create(1));
         BucketId other = new BucketId(Given.id(9));
-        rejects(
+        assertRejected(
                 when(
                         new SetBucketVersioning(
                                 Given.command(2), "b", BucketVersioning.ENABLED, 400, other)),
                 Rejection.NO_SUCH_BUCKET);
-        rejects(
+        assertRejected(
                 when(new SetObjectLock(Given.command(3), "b", null, 400, other)),
                 Rejection.NO_SUCH_BUCKET);
-        rejects(
+        assertRejected(
                 when(
                         new ConfigureBucket(
                                 Given.command(4), "b", BucketSetting.TAGGING, null, 400, other)),
@@ -185,10 +185,10 @@ class BucketDeciderTest {
     }
 
     @Test
-    void whoFollowsAnotherCommandComesAfterNoOther() {
+    void conditionalConfigureRejectsInterveningCommand() {
         when(create(1));
         assertThat(when(tagged(2, 1))).isInstanceOf(BucketDone.class);
-        rejects(when(tagged(3, 1)), Rejection.PRECONDITION_FAILED);
+        assertRejected(when(tagged(3, 1)), Rejection.PRECONDITION_FAILED);
         assertThat(when(tagged(4, 2))).isInstanceOf(BucketDone.class);
     }
 
@@ -204,10 +204,10 @@ class BucketDeciderTest {
     }
 
     @Test
-    void aDocumentHasALimit() {
+    void rejectsOversizedDocument() {
         when(create(1));
         byte[] large = new byte[BucketSetting.DOCUMENT_BYTES_MAX + 1];
-        rejects(
+        assertRejected(
                 when(
                         new ConfigureBucket(
                                 Given.command(80),

@@ -8,7 +8,7 @@ import io.cyxcloud.events.chunk.ChunkEvent.ChunkDegraded;
 import io.cyxcloud.events.chunk.ChunkEvent.ChunkLost;
 import io.cyxcloud.events.chunk.ChunkEvent.QuorumSatisfied;
 import io.cyxcloud.events.chunk.ChunkHealth;
-import io.cyxcloud.events.chunk.ChunkSurvey;
+import io.cyxcloud.events.chunk.ChunkLayout;
 import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
 import io.cyxcloud.events.chunk.PlacementEvent.ShardRedirected;
@@ -72,15 +72,15 @@ class ChunkFoldTest {
 
     private List<ChunkEvent> when(Object event) {
         ChunkRow after = apply(row, event);
-        ChunkNews news = ChunkNews.of(CHUNK, row, after, down);
-        row = news.row();
-        return counted(news.events());
+        ChunkTransition transition = ChunkTransition.of(CHUNK, row, after, down);
+        row = transition.row();
+        return withoutLayouts(transition.events());
     }
 
-    private static List<ChunkEvent> counted(List<ChunkEvent> events) {
+    private static List<ChunkEvent> withoutLayouts(List<ChunkEvent> events) {
         return events.stream()
                 .map(event ->
-                        event instanceof ChunkDegraded degraded ? degraded.withoutSurvey() : event)
+                        event instanceof ChunkDegraded degraded ? degraded.withoutLayout() : event)
                 .toList();
     }
 
@@ -113,7 +113,7 @@ class ChunkFoldTest {
  * The 16 shards form two groups, the first being 0-5 and 12. Decodability depends on which shards are available.
  */
     @Test
-    void aCodeWithLocalGroupsIsLostWhenItsShardsDoNotGiveTheOthers() {
+    void lrcChunkIsLostWhenAvailableShardsAreUndecodable() {
         List<NodeId> nodes = IntStream.range(0, 16).mapToObj(ChunkFoldTest::node).toList();
         RedundancyScheme scheme = RedundancyScheme.LRC_12_2_2;
         var _ = when(new ChunkPlaced(CHUNK, "LOCAL", scheme, 1, 1200, 100, nodes, 1));
@@ -134,11 +134,11 @@ class ChunkFoldTest {
     }
 
     @Test
-    void acknowledgementsBeforeThePlacementCountOnceItIsThere() {
+    void earlyAcknowledgementsCountAfterPlacement() {
         for (int i = 0; i < 6; i++) {
             assertThat(when(stored(i, i))).isEmpty();
         }
-        assertThat(ChunkCensus.locate(CHUNK, row, NodesAway.down(down))).isEmpty();
+        assertThat(ChunkHealthEvaluator.locate(CHUNK, row, UnavailableNodes.down(down))).isEmpty();
         assertThat(when(placed()))
                 .containsExactly(new QuorumSatisfied(CHUNK, 6), new ChunkComplete(CHUNK));
     }
@@ -150,7 +150,7 @@ class ChunkFoldTest {
         var _ = when(redirected(1, 1, 9));
         var _ = when(stored(1, 9));
         var _ = when(missing(2, 2));
-        assertThat(ChunkCensus.locate(CHUNK, row, NodesAway.down(down)).orElseThrow().shards())
+        assertThat(ChunkHealthEvaluator.locate(CHUNK, row, UnavailableNodes.down(down)).orElseThrow().shards())
                 .containsExactly(
                         new ShardLocation(0, node(0), true),
                         new ShardLocation(1, node(9), true),
@@ -161,9 +161,9 @@ class ChunkFoldTest {
 
     private List<ChunkEvent> whenDown(Integer... nodes) {
         down = Arrays.stream(nodes).map(ChunkFoldTest::node).collect(Collectors.toSet());
-        ChunkNews news = ChunkNews.of(CHUNK, row, row, down);
-        row = news.row();
-        return counted(news.events());
+        ChunkTransition transition = ChunkTransition.of(CHUNK, row, row, down);
+        row = transition.row();
+        return withoutLayouts(transition.events());
     }
 
     private void givenComplete() {
@@ -202,7 +202,7 @@ class ChunkFoldTest {
     }
 
     @Test
-    void aNodeThatFailsBeforeItAcknowledgesIsMissingOnceTheQuorumIsThere() {
+    void unacknowledgedShardOnFailedNodeIsMissingAfterQuorum() {
         var _ = when(placed());
         assertThat(whenDown(5)).isEmpty();
         for (int i = 0; i < 4; i++) {
@@ -214,12 +214,12 @@ class ChunkFoldTest {
         assertThat(when(redirected(5, 5, 9)))
                 .as("in flight")
                 .containsExactly(new ChunkDegraded(CHUNK, List.of(), 5));
-        assertThat(row.told()).isNull();
+        assertThat(row.emittedHealth()).isNull();
         assertThat(when(stored(5, 9))).containsExactly(new ChunkComplete(CHUNK));
     }
 
     @Test
-    void nothingIsToldBeforeTheQuorumAndOnceItIsReleased() {
+    void emitsNothingBeforeQuorumOrAfterRelease() {
         var _ = when(placed());
         for (int i = 0; i < 4; i++) {
             var _ = when(stored(i, i));
@@ -234,18 +234,18 @@ class ChunkFoldTest {
     }
 
     private List<ChunkEvent> whenChecked() {
-        ChunkNews news = ChunkNews.of(CHUNK, row, ChunkFold.checked(row), down);
-        row = news.row();
-        return counted(news.events());
+        ChunkTransition transition = ChunkTransition.of(CHUNK, row, ChunkFold.evaluateOverdue(row), down);
+        row = transition.row();
+        return withoutLayouts(transition.events());
     }
 
     @Test
-    void whatWasNeverAcknowledgedIsMissingOnceItHadTimeTo() {
+    void unacknowledgedShardIsMissingWhenOverdue() {
         var _ = when(placed());
         for (int i = 0; i < 5; i++) {
             var _ = when(stored(i, i));
         }
-        assertThat(ChunkCensus.health(row, down)).isEqualTo(new ChunkHealth(List.of(), 5));
+        assertThat(ChunkHealthEvaluator.health(row, down)).isEqualTo(new ChunkHealth(List.of(), 5));
         assertThat(whenChecked()).containsExactly(new ChunkDegraded(CHUNK, List.of(5), 5));
         assertThat(whenChecked()).as("again").isEmpty();
         assertThat(when(redirected(5, 5, 9))).as("redirected").isEmpty();
@@ -256,7 +256,7 @@ class ChunkFoldTest {
     }
 
     @Test
-    void aCommittedChunkThatNeverHadItsQuorumIsToldOfAsWell() {
+    void committedChunkWithoutQuorumIsReportedDegraded() {
         var _ = when(placed());
         for (int i = 0; i < 4; i++) {
             var _ = when(stored(i, i));
@@ -273,35 +273,35 @@ class ChunkFoldTest {
     }
 
     @Test
-    void whatIsCompleteOrReleasedOrNotPlacedIsNotOverdue() {
+    void completeReleasedAndUnplacedChunksAreNotOverdue() {
         var _ = when(stored(0, 0));
-        assertThat(ChunkFold.checked(row)).isEqualTo(row);
+        assertThat(ChunkFold.evaluateOverdue(row)).isEqualTo(row);
         givenComplete();
-        assertThat(ChunkFold.checked(row)).isEqualTo(row);
+        assertThat(ChunkFold.evaluateOverdue(row)).isEqualTo(row);
         row = ChunkFold.release(ChunkRow.EMPTY.withHolders(row.holders()));
-        assertThat(ChunkFold.checked(row)).isEqualTo(row);
+        assertThat(ChunkFold.evaluateOverdue(row)).isEqualTo(row);
     }
 
     @Test
-    void repairIsToldWhoHoldsWhat() {
+    void degradedEventIncludesShardLayout() {
         givenComplete();
         ChunkRow before = row;
         row = apply(row, missing(2, 2));
-        assertThat(ChunkNews.of(CHUNK, before, row, down).events())
+        assertThat(ChunkTransition.of(CHUNK, before, row, down).events())
                 .containsExactly(
                         new ChunkDegraded(
                                 CHUNK,
                                 List.of(2),
                                 5,
-                                new ChunkSurvey("COMPACT", SCHEME, 100, row.holders())));
+                                new ChunkLayout("COMPACT", SCHEME, 100, row.holders())));
     }
 
     @Test
-    void readersSeeWhatIsLeft() {
+    void locationIncludesAvailableShards() {
         givenComplete();
         var _ = whenDown(0, 3);
         var _ = when(missing(1, 1));
-        assertThat(ChunkCensus.locate(CHUNK, row, NodesAway.down(down)).orElseThrow().health())
+        assertThat(ChunkHealthEvaluator.locate(CHUNK, row, UnavailableNodes.down(down)).orElseThrow().health())
                 .isEqualTo(new ChunkHealth(List.of(0, 1, 3), 3));
     }
 

@@ -23,13 +23,13 @@ class ChunkTallyTest {
     private final long seed = Long.getLong("seed", System.nanoTime());
 
     @Test
-    void chunksAreCountedByWhatIsLeftOfThem() {
+    void countsChunksByAvailableShards() {
         ChunkTally tally = new ChunkTally();
-        tally.add(row(6, QUORUM, 6), NodesAway.NONE);
-        tally.add(row(6, QUORUM, 6), NodesAway.NONE);
-        tally.add(row(5, QUORUM, 6), NodesAway.NONE);
-        tally.add(row(4, QUORUM, 6), NodesAway.NONE);
-        tally.add(row(3, QUORUM, 6), NodesAway.NONE);
+        tally.add(row(6, QUORUM, 6), UnavailableNodes.NONE);
+        tally.add(row(6, QUORUM, 6), UnavailableNodes.NONE);
+        tally.add(row(5, QUORUM, 6), UnavailableNodes.NONE);
+        tally.add(row(4, QUORUM, 6), UnavailableNodes.NONE);
+        tally.add(row(3, QUORUM, 6), UnavailableNodes.NONE);
         assertThat(tally.counts())
                 .containsExactly(
                         count(6, 2, false, 2),
@@ -39,32 +39,32 @@ class ChunkTallyTest {
     }
 
     @Test
-    void shardsThatAreOnTheirWayMissNothing() {
+    void inFlightShardsAreNotMissing() {
         ChunkTally tally = new ChunkTally();
-        tally.add(row(5, QUORUM, 5), NodesAway.NONE); // no event for the sixth shard yet
-        tally.add(row(2, 2, 2), NodesAway.NONE); // before the quorum
+        tally.add(row(5, QUORUM, 5), UnavailableNodes.NONE); // no event for the sixth shard yet
+        tally.add(row(2, 2, 2), UnavailableNodes.NONE); // before the quorum
         assertThat(tally.counts()).containsExactly(count(5, 1, true, 1), count(2, -1, true, 1));
     }
 
     @Test
-    void whatIsOverdueMissesWhatNobodySaidAnythingOf() {
+    void unreportedShardsOfOverdueChunkAreMissing() {
         ChunkTally tally = new ChunkTally();
-        tally.add(row(5, QUORUM, 5).withOverdue(true), NodesAway.NONE);
+        tally.add(row(5, QUORUM, 5).withOverdue(true), UnavailableNodes.NONE);
         assertThat(tally.counts()).containsExactly(count(5, 1, false, 1));
     }
 
     @Test
     void shardsOfNodesThatAreDownDoNotCount() {
         ChunkTally tally = new ChunkTally();
-        tally.add(row(6, QUORUM, 6), NodesAway.down(Set.of(node(0), node(5))));
+        tally.add(row(6, QUORUM, 6), UnavailableNodes.down(Set.of(node(0), node(5))));
         assertThat(tally.counts()).containsExactly(count(4, 0, false, 1));
     }
 
     @Test
-    void whatWasNotPlacedOrIsReleasedIsNoChunk() {
+    void ignoresUnplacedAndReleasedChunks() {
         ChunkTally tally = new ChunkTally();
-        tally.add(ChunkRow.EMPTY, NodesAway.NONE);
-        tally.add(new ChunkRow(SHAPE, List.of(), 6, true, null, false), NodesAway.NONE);
+        tally.add(ChunkRow.EMPTY, UnavailableNodes.NONE);
+        tally.add(new ChunkRow(SHAPE, List.of(), 6, true, null, false), UnavailableNodes.NONE);
         assertThat(tally.counts()).isEmpty();
     }
 
@@ -77,11 +77,11 @@ class ChunkTallyTest {
         ChunkTally tally = new ChunkTally();
         int chunks = 5_000;
         for (int i = 0; i < chunks; i++) {
-            int heard = random.nextInt(7);
-            int left = random.nextInt(heard + 1);
+            int reported = random.nextInt(7);
+            int available = random.nextInt(reported + 1);
             tally.add(
-                    row(left, random.nextInt(7), heard).withOverdue(random.nextBoolean()),
-                    NodesAway.down(Set.of(node(random.nextInt(9)))));
+                    row(available, random.nextInt(7), reported).withOverdue(random.nextBoolean()),
+                    UnavailableNodes.down(Set.of(node(random.nextInt(9)))));
         }
         List<ChunkCount> counts = tally.counts();
         assertThat(counts.stream().mapToLong(ChunkCount::chunkCount).sum())
@@ -92,18 +92,18 @@ class ChunkTallyTest {
                 .allMatch(count -> count.dataBytes() == count.chunkCount() * SHAPE.lengthBytes())
                 .allMatch(count ->
                         count.lossesSurvived()
-                                == Math.max(-1, count.leftCount() - SCHEME.dataShards()));
+                                == Math.max(-1, count.availableCount() - SCHEME.dataShards()));
     }
 
     /**
  * Returns a row in which the first argument's number of shards is stored and the other reported shards are lost.
  */
-    private static ChunkRow row(int left, int storedMax, int heard) {
+    private static ChunkRow row(int available, int storedMax, int reported) {
         List<ShardHolder> holders = new ArrayList<>();
-        for (int i = 0; i < heard; i++) {
+        for (int i = 0; i < reported; i++) {
             holders.add(
                     new ShardHolder(
-                            i, node(i), true, i < left ? ShardState.STORED : ShardState.GONE));
+                            i, node(i), true, i < available ? ShardState.STORED : ShardState.GONE));
         }
         return new ChunkRow(SHAPE, holders, storedMax, false, null, false);
     }
@@ -112,7 +112,7 @@ class ChunkTallyTest {
         return new NodeId("n" + number);
     }
 
-    private static ChunkCount count(int left, int survived, boolean settling, long chunks) {
-        return new ChunkCount("COMPACT", 6, left, survived, settling, chunks, 1_000 * chunks);
+    private static ChunkCount count(int available, int survived, boolean settling, long chunks) {
+        return new ChunkCount("COMPACT", 6, available, survived, settling, chunks, 1_000 * chunks);
     }
 }

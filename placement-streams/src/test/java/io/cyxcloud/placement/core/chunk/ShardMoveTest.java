@@ -3,10 +3,10 @@ package io.cyxcloud.placement.core.chunk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.chunk.ChunkEvent;
-import io.cyxcloud.events.chunk.ChunkEvent.ShardsLeaving;
+import io.cyxcloud.events.chunk.ChunkEvent.ShardsDraining;
 import io.cyxcloud.events.chunk.PlacementEvent;
 import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
-import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveOrdered;
+import io.cyxcloud.events.chunk.PlacementEvent.ShardMoveRequested;
 import io.cyxcloud.events.chunk.ShardEvent;
 import io.cyxcloud.events.chunk.ShardEvent.ShardDeleted;
 import io.cyxcloud.events.chunk.ShardEvent.ShardMissing;
@@ -33,14 +33,14 @@ class ShardMoveTest {
     private static final ChunkId CHUNK = new ChunkId(new StreamId(Given.id(5)), 3);
 
     private ChunkRow row = ChunkRow.EMPTY;
-    private NodesAway away = NodesAway.NONE;
+    private UnavailableNodes unavailable = UnavailableNodes.NONE;
 
     static NodeId node(int number) {
         return new NodeId("n" + number);
     }
 
-    static ShardMoveOrdered ordered(int index, int from, int to) {
-        return new ShardMoveOrdered(new ShardId(CHUNK, index), node(from), node(to), "test", 4);
+    static ShardMoveRequested ordered(int index, int from, int to) {
+        return new ShardMoveRequested(new ShardId(CHUNK, index), node(from), node(to), "test", 4);
     }
 
     static ShardRetired retired(int index, int node) {
@@ -73,28 +73,28 @@ class ShardMoveTest {
     }
 
     private List<ChunkEvent> when(Object event) {
-        return become(
+        return transitionTo(
                 event instanceof PlacementEvent placement
                         ? ChunkFold.apply(row, placement)
                         : ChunkFold.apply(row, (ShardEvent) event));
     }
 
-    private List<ChunkEvent> whenAway(NodesAway now) {
-        away = now;
-        return become(row);
+    private List<ChunkEvent> whenUnavailable(UnavailableNodes now) {
+        unavailable = now;
+        return transitionTo(row);
     }
 
-    private List<ChunkEvent> become(ChunkRow after) {
-        ChunkNews news = ChunkNews.of(CHUNK, row, after, away);
-        row = news.row();
-        return news.events();
+    private List<ChunkEvent> transitionTo(ChunkRow after) {
+        ChunkTransition transition = ChunkTransition.of(CHUNK, row, after, unavailable);
+        row = transition.row();
+        return transition.events();
     }
 
     /**
  * Returns the shard index and node of each surplus copy.
  */
-    private List<String> spare() {
-        return ChunkCensus.spare(row, away).stream()
+    private List<String> surplusCopies() {
+        return ChunkHealthEvaluator.surplusCopies(row, unavailable).stream()
                 .map(copy -> copy.index() + " on " + copy.node())
                 .toList();
     }
@@ -103,22 +103,22 @@ class ShardMoveTest {
         assertThat(events)
                 .singleElement()
                 .isInstanceOfSatisfying(
-                        ShardsLeaving.class,
-                        said -> assertThat(said.leaving()).containsExactly(indexes));
+                        ShardsDraining.class,
+                        event -> assertThat(event.draining()).containsExactly(indexes));
     }
 
     @Test
-    void isCopiedThenRetiredThenGone() {
+    void shardIsCopiedThenRetiredThenDeleted() {
         assertLeaving(when(ordered(2, 2, 7)), 2);
-        assertThat(spare()).as("nothing is copied yet").isEmpty();
+        assertThat(surplusCopies()).as("nothing is copied yet").isEmpty();
         assertThat(when(retired(2, 2))).as("too early: no effect").isEmpty();
-        assertThat(ChunkCensus.health(row, away).leftCount()).isEqualTo(6);
+        assertThat(ChunkHealthEvaluator.health(row, unavailable).availableCount()).isEqualTo(6);
 
         assertLeaving(when(stored(2, 7)));
-        assertThat(spare()).containsExactly("2 on n2");
+        assertThat(surplusCopies()).containsExactly("2 on n2");
         assertThat(when(retired(2, 2))).isEmpty();
-        assertThat(spare()).as("retired only once").isEmpty();
-        assertThat(ChunkCensus.locate(CHUNK, row, away).orElseThrow().shards())
+        assertThat(surplusCopies()).as("retired only once").isEmpty();
+        assertThat(ChunkHealthEvaluator.locate(CHUNK, row, unavailable).orElseThrow().shards())
                 .as("readers do not see the retired copy")
                 .hasSize(6)
                 .noneMatch(shard -> shard.node().equals(node(2)));
@@ -126,7 +126,7 @@ class ShardMoveTest {
 
         assertThat(when(deleted(2, 2))).isEmpty();
         assertThat(row.holders()).noneMatch(holder -> holder.retired());
-        assertThat(ChunkCensus.health(row, away).leftCount()).isEqualTo(6);
+        assertThat(ChunkHealthEvaluator.health(row, unavailable).availableCount()).isEqualTo(6);
     }
 
     @Test
@@ -135,87 +135,87 @@ class ShardMoveTest {
         var _ = when(stored(2, 7));
         var _ = when(retired(2, 2));
         assertThat(when(missing(2, 7))).isNotEmpty();
-        assertThat(ChunkCensus.health(row, away).missing()).containsExactly(2);
+        assertThat(ChunkHealthEvaluator.health(row, unavailable).missing()).containsExactly(2);
         assertThat(when(stored(2, 2))).as("the node acknowledges the shard again").isNotEmpty();
-        assertThat(ChunkCensus.health(row, away).leftCount()).isEqualTo(6);
+        assertThat(ChunkHealthEvaluator.health(row, unavailable).availableCount()).isEqualTo(6);
     }
 
     @Test
-    void isNotGivenUpWhileTheChunkIsNotWhole() {
+    void oldCopyIsKeptUntilChunkIsFullyRedundant() {
         var _ = when(ordered(2, 2, 7));
         var _ = when(missing(0, 0));
         var _ = when(stored(2, 7));
-        assertThat(spare()).isEmpty();
+        assertThat(surplusCopies()).isEmpty();
         var _ = when(stored(0, 8));
-        assertThat(spare()).containsExactly("2 on n2");
-        var _ = whenAway(NodesAway.down(Set.of(node(4))));
-        assertThat(spare()).isEmpty();
+        assertThat(surplusCopies()).containsExactly("2 on n2");
+        var _ = whenUnavailable(UnavailableNodes.down(Set.of(node(4))));
+        assertThat(surplusCopies()).isEmpty();
     }
 
     @Test
-    void waitsWhileItsTargetDoesNotStay() {
+    void moveWaitsWhileTargetIsDownOrDraining() {
         assertLeaving(when(ordered(2, 2, 7)), 2);
-        assertLeaving(whenAway(NodesAway.down(Set.of(node(7)))));
-        assertLeaving(whenAway(NodesAway.NONE), 2);
-        assertLeaving(whenAway(new NodesAway(Set.of(), Set.of(node(7)))));
+        assertLeaving(whenUnavailable(UnavailableNodes.down(Set.of(node(7)))));
+        assertLeaving(whenUnavailable(UnavailableNodes.NONE), 2);
+        assertLeaving(whenUnavailable(new UnavailableNodes(Set.of(), Set.of(node(7)))));
         assertThat(when(ordered(2, 7, 2))).as("moved back").isEmpty();
-        assertThat(whenAway(NodesAway.NONE)).isEmpty();
-        assertThat(spare()).isEmpty();
+        assertThat(whenUnavailable(UnavailableNodes.NONE)).isEmpty();
+        assertThat(surplusCopies()).isEmpty();
     }
 
     @Test
-    void whatAnotherNodeTookInsteadEndsItAsWell() {
+    void copyOnAnotherNodeAlsoCompletesMove() {
         var _ = when(ordered(2, 2, 7));
         assertLeaving(when(stored(2, 8)));
-        assertThat(spare()).containsExactly("2 on n2");
+        assertThat(surplusCopies()).containsExactly("2 on n2");
     }
 
     @Test
     void aDrainingNodeKeepsItsCopy() {
         var _ = when(ordered(2, 2, 7));
-        var _ = whenAway(new NodesAway(Set.of(), Set.of(node(2))));
+        var _ = whenUnavailable(new UnavailableNodes(Set.of(), Set.of(node(2))));
         var _ = when(stored(2, 7));
-        assertThat(spare()).isEmpty();
-        var _ = whenAway(NodesAway.NONE);
-        assertThat(spare()).containsExactly("2 on n2");
+        assertThat(surplusCopies()).isEmpty();
+        var _ = whenUnavailable(UnavailableNodes.NONE);
+        assertThat(surplusCopies()).containsExactly("2 on n2");
     }
 
     @Test
-    void aNodeThatReturnsGivesUpWhatWasRebuiltElsewhere() {
-        var _ = whenAway(NodesAway.down(Set.of(node(1), node(3))));
+    void returningNodeDropsShardRebuiltElsewhere() {
+        var _ = whenUnavailable(UnavailableNodes.down(Set.of(node(1), node(3))));
         var _ = when(stored(1, 8));
-        assertThat(spare()).as("away").isEmpty();
-        var _ = whenAway(NodesAway.NONE);
-        assertThat(spare()).containsExactly("1 on n1");
+        assertThat(surplusCopies()).as("away").isEmpty();
+        var _ = whenUnavailable(UnavailableNodes.NONE);
+        assertThat(surplusCopies()).containsExactly("1 on n1");
     }
 
     @Test
-    void whatAReturningNodeBringsGoesOnceTheChunkIsWhole() {
-        var _ = whenAway(NodesAway.down(Set.of(node(1), node(3))));
+    void returnedCopyIsSurplusOnceChunkIsFullyRedundant() {
+        var _ = whenUnavailable(UnavailableNodes.down(Set.of(node(1), node(3))));
         var _ = when(stored(1, 8));
-        var _ = whenAway(NodesAway.down(Set.of(node(3))));
-        assertThat(spare()).as("a shard is missing").isEmpty();
+        var _ = whenUnavailable(UnavailableNodes.down(Set.of(node(3))));
+        assertThat(surplusCopies()).as("a shard is missing").isEmpty();
         var _ = when(stored(3, 7));
-        assertThat(spare()).containsExactly("1 on n1");
+        assertThat(surplusCopies()).containsExactly("1 on n1");
     }
 
     @Test
-    void whatIsToLeaveIsToldAgainWhenANodeIsFree() {
+    void drainingShardsAreEmittedAgainAfterRetiredCopyIsDeleted() {
         var _ = when(stored(1, 7));
         var _ = when(retired(1, 7));
-        assertLeaving(whenAway(new NodesAway(Set.of(), Set.of(node(3)))), 3);
+        assertLeaving(whenUnavailable(new UnavailableNodes(Set.of(), Set.of(node(3)))), 3);
         assertLeaving(when(deleted(1, 7)), 3);
     }
 
     @Test
-    void ofSeveralCopiesOneStays() {
+    void lastCopyIsNeverRetired() {
         var _ = when(stored(1, 7));
         var _ = when(stored(1, 8));
-        assertThat(spare()).containsExactlyInAnyOrder("1 on n1", "1 on n8");
+        assertThat(surplusCopies()).containsExactlyInAnyOrder("1 on n1", "1 on n8");
         var _ = when(retired(1, 1));
         var _ = when(retired(1, 8));
         var _ = when(retired(1, 7)); // a retirement based on stale state
-        assertThat(spare()).isEmpty();
-        assertThat(ChunkCensus.health(row, away).leftCount()).isEqualTo(6);
+        assertThat(surplusCopies()).isEmpty();
+        assertThat(ChunkHealthEvaluator.health(row, unavailable).availableCount()).isEqualTo(6);
     }
 }

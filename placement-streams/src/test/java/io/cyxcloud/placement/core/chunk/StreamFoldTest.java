@@ -42,7 +42,7 @@ class StreamFoldTest {
                         LIMITS);
     }
 
-    private void need(long owner, int partition, long offset, long atMs) {
+    private void reference(long owner, int partition, long offset, long atMs) {
         row =
                 StreamFold.apply(
                         row,
@@ -78,27 +78,27 @@ class StreamFoldTest {
         return StreamFold.due(row, nowMs, LIMITS);
     }
 
-    private void look(long nowMs) {
-        row = StreamFold.looked(row, nowMs, LIMITS);
+    private void check(long nowMs) {
+        row = StreamFold.afterCheck(row, nowMs, LIMITS);
     }
 
     @Test
-    void anOrphanGoesOnceItsLeaseIsOverForCertain() {
+    void orphanIsDeletedAfterLeaseEnds() {
         place(LEASE_END);
         assertThat(row.dueMs()).isEqualTo(150);
-        look(150);
+        check(150);
         assertThat(row.dueMs()).isEqualTo(LEASE_END + 1);
         assertThat(dueAt(LEASE_END)).as("a commit at the end counts").isEqualTo(Due.NOTHING);
-        assertThat(dueAt(LEASE_END + 1)).isEqualTo(Due.WALK);
+        assertThat(dueAt(LEASE_END + 1)).isEqualTo(Due.DELETE);
     }
 
     @Test
-    void aCommittedStreamIsLookedAtOnceAndKept() {
+    void committedStreamIsCheckedOnceAndKept() {
         place(LEASE_END);
-        need(1, 0, 1, 120);
+        reference(1, 0, 1, 120);
         assertThat(row.dueMs()).isEqualTo(150);
         assertThat(dueAt(150)).isEqualTo(Due.CHECK);
-        look(150);
+        check(150);
         assertThat(row.dueMs()).isZero();
         assertThat(dueAt(Long.MAX_VALUE)).isEqualTo(Due.NOTHING);
     }
@@ -106,7 +106,7 @@ class StreamFoldTest {
     @Test
     void chunksThatArePlacedLateAreCheckedAsWell() {
         place(LEASE_END);
-        need(1, 0, 1, 120);
+        reference(1, 0, 1, 120);
         row = StreamFold.checkedUpTo(row, 150, 170, LIMITS);
         assertThat(dueAt(169)).as("one was placed meanwhile").isEqualTo(Due.NOTHING);
         assertThat(dueAt(170)).isEqualTo(Due.CHECK);
@@ -118,115 +118,115 @@ class StreamFoldTest {
     }
 
     @Test
-    void whatWasLetGoIsCheckedWhileItCanBeRead() {
+    void releasedStreamIsCheckedWithinHistoryWindow() {
         place(LEASE_END);
-        need(1, 0, 1, 120);
+        reference(1, 0, 1, 120);
         release(1, 0, 2, 130);
         assertThat(dueAt(149)).isEqualTo(Due.NOTHING);
         assertThat(dueAt(150)).isEqualTo(Due.CHECK);
         assertThat(row.dueMs()).isEqualTo(150);
-        look(150);
+        check(150);
         assertThat(dueAt(1_129)).isEqualTo(Due.NOTHING);
-        assertThat(dueAt(1_130)).isEqualTo(Due.WALK);
+        assertThat(dueAt(1_130)).isEqualTo(Due.DELETE);
     }
 
     @Test
-    void theHorizonCountsFromTheLastRelease() {
+    void historyWindowStartsAtLastRelease() {
         place(LEASE_END);
-        need(1, 0, 1, 120);
-        need(2, 0, 2, 130);
+        reference(1, 0, 1, 120);
+        reference(2, 0, 2, 130);
         release(1, 0, 3, 200);
-        look(400);
+        check(400);
         assertThat(dueAt(99_999)).as("the other owner").isEqualTo(Due.NOTHING);
         release(2, 0, 4, 300);
         assertThat(row.dueMs()).isEqualTo(1_300);
         assertThat(dueAt(1_299)).isEqualTo(Due.NOTHING);
-        assertThat(dueAt(1_300)).isEqualTo(Due.WALK);
-        need(3, 0, 5, 310);
+        assertThat(dueAt(1_300)).isEqualTo(Due.DELETE);
+        reference(3, 0, 5, 310);
         assertThat(dueAt(99_999)).as("referenced again in time").isEqualTo(Due.CHECK);
     }
 
     @Test
-    void whatIsErasedGoesAtOnceUnlessSomebodyElseNeedsIt() {
+    void erasedStreamIsDeletedImmediatelyUnlessReferenced() {
         place(LEASE_END);
-        need(1, 0, 1, 120);
-        need(2, 0, 2, 130);
+        reference(1, 0, 1, 120);
+        reference(2, 0, 2, 130);
         erase(1, 0, 3, 200);
-        assertThat(dueAt(99_999)).as("the other owner").isNotEqualTo(Due.WALK);
+        assertThat(dueAt(99_999)).as("the other owner").isNotEqualTo(Due.DELETE);
         release(2, 0, 4, 300);
-        assertThat(dueAt(301)).as("retained for as-of reads").isNotEqualTo(Due.WALK);
+        assertThat(dueAt(301)).as("retained for as-of reads").isNotEqualTo(Due.DELETE);
         erase(2, 0, 5, 310);
-        assertThat(dueAt(1)).isEqualTo(Due.WALK);
+        assertThat(dueAt(1)).isEqualTo(Due.DELETE);
     }
 
     @Test
-    void whatComesAgainHasNoEffect() {
-        need(1, 0, 7, 120);
+    void duplicateEventsHaveNoEffect() {
+        reference(1, 0, 7, 120);
         release(1, 0, 9, 200);
         StreamRow once = row;
-        need(1, 0, 7, 120);
+        reference(1, 0, 7, 120);
         release(1, 0, 9, 200);
         assertThat(row).isEqualTo(once);
-        need(2, 1, 3, 90);
+        reference(2, 1, 3, 90);
         assertThat(row.owners()).as("another partition has offsets of its own").hasSize(1);
     }
 
     @Test
-    void withoutALeaseNothingIsAnOrphan() {
+    void streamWithoutLeaseIsNeverOrphaned() {
         place(0);
-        look(99_999);
+        check(99_999);
         assertThat(row.dueMs()).isZero();
         assertThat(dueAt(Long.MAX_VALUE)).isEqualTo(Due.NOTHING);
     }
 
     @Test
-    void aShardWithoutAPlacementWaitsForOneLonger() {
+    void unplacedShardHasLongerGracePeriod() {
         row = StreamFold.unplaced(100, LIMITS);
         assertThat(dueAt(9_100)).isEqualTo(Due.NOTHING);
-        assertThat(dueAt(9_101)).isEqualTo(Due.WALK);
+        assertThat(dueAt(9_101)).isEqualTo(Due.DELETE);
         place(LEASE_END);
-        look(150);
-        assertThat(dueAt(LEASE_END + 1)).isEqualTo(Due.WALK);
+        check(150);
+        assertThat(dueAt(LEASE_END + 1)).isEqualTo(Due.DELETE);
     }
 
     @Test
-    void aWalkIsRepeatedUntilNothingIsLeftAndThenForgotten() {
+    void deletionRepeatsUntilNoShardsRemainThenRowIsRemoved() {
         place(LEASE_END);
-        row = StreamFold.walked(row, 40, 600);
+        row = StreamFold.deletionAdvanced(row, 40, 600);
         assertThat(row.nextChunk()).isEqualTo(40);
-        assertThat(dueAt(600)).isEqualTo(Due.WALK);
-        row = StreamFold.walkEnded(row, true, 610, LIMITS);
+        assertThat(dueAt(600)).isEqualTo(Due.DELETE);
+        row = StreamFold.deletionPassEnded(row, true, 610, LIMITS);
         assertThat(dueAt(629)).isEqualTo(Due.NOTHING);
-        assertThat(dueAt(630)).isEqualTo(Due.WALK);
-        row = StreamFold.walkEnded(row, false, 640, LIMITS);
+        assertThat(dueAt(630)).isEqualTo(Due.DELETE);
+        row = StreamFold.deletionPassEnded(row, false, 640, LIMITS);
         assertThat(row.phase()).isEqualTo(StreamPhase.GONE);
-        row = StreamFold.turnedUp(row, 3, 650);
+        row = StreamFold.lateShardFound(row, 3, 650);
         assertThat(row.phase()).isEqualTo(StreamPhase.RELEASED);
-        assertThat(dueAt(650)).as("a late shard").isEqualTo(Due.WALK);
-        row = StreamFold.walkEnded(row, false, 660, LIMITS);
+        assertThat(dueAt(650)).as("a late shard").isEqualTo(Due.DELETE);
+        row = StreamFold.deletionPassEnded(row, false, 660, LIMITS);
         assertThat(dueAt(729)).isEqualTo(Due.NOTHING);
-        assertThat(dueAt(730)).isEqualTo(Due.FORGET);
+        assertThat(dueAt(730)).isEqualTo(Due.REMOVE_ROW);
     }
 
     @Test
-    void itKnowsTheNodesOfItsChunks() {
+    void tracksNodesOfItsChunks() {
         NodeId a = new NodeId("a");
         NodeId b = new NodeId("b");
         row = StreamFold.heldBy(row, List.of(b, a, b));
         assertThat(row.nodes()).containsExactly(a, b);
         assertThat(StreamFold.heldBy(row, List.of(a))).isSameAs(row);
-        row = StreamFold.walkEnded(row, false, 10, LIMITS);
+        row = StreamFold.deletionPassEnded(row, false, 10, LIMITS);
         assertThat(row.nodes()).as("no shards remain").isEmpty();
     }
 
     @Test
-    void whatIsNotDeletedIsToldEverMoreSeldomUntilTheNodeIsBack() {
+    void deleteRetriesBackOffUntilNodeReturns() {
         GarbageLimits limits = GarbageLimits.DEFAULT;
         long hourMs = limits.resendAfterMs();
         place(LEASE_END);
         long nowMs = LEASE_END + 1;
         for (int factor : new int[] {1, 2, 4, 8, 16, 24, 24}) {
-            row = StreamFold.walkEnded(row, true, nowMs, limits);
+            row = StreamFold.deletionPassEnded(row, true, nowMs, limits);
             assertThat(row.dueMs()).isEqualTo(nowMs + factor * hourMs);
             nowMs = row.dueMs();
         }
@@ -234,7 +234,7 @@ class StreamFoldTest {
                 .isEqualTo(nowMs - 4 * hourMs);
         row = StreamFold.nodeReturned(row, nowMs + 5);
         assertThat(row.dueMs()).isEqualTo(nowMs + 5);
-        row = StreamFold.walkEnded(row, true, nowMs, limits);
+        row = StreamFold.deletionPassEnded(row, true, nowMs, limits);
         assertThat(row.dueMs()).isEqualTo(nowMs + hourMs);
     }
 }

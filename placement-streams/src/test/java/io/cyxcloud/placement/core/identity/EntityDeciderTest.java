@@ -34,16 +34,16 @@ class EntityDeciderTest {
     private static final Entity READERS = Entity.policy("readers");
 
     private @Nullable EntityRow row;
-    private @Nullable IdentityReply decided;
-    private boolean otherIsThere = true;
+    private @Nullable IdentityReply previousReply;
+    private boolean targetExists = true;
     private int count;
     private boolean isUsed;
     private List<IdentityEvent> events = List.of();
 
-    private IdentityReply when(IdentityCommand.OfEntity command) {
+    private IdentityReply when(IdentityCommand.ForEntity command) {
         Decision<IdentityEvent, IdentityReply> decision =
                 EntityDecider.decide(
-                        new EntityState(decided, row, otherIsThere, count, isUsed), command);
+                        new EntityState(previousReply, row, targetExists, count, isUsed), command);
         events = decision.events();
         for (IdentityEvent event : events) {
             row = event instanceof EntityChanged changed ? changed.row() : null;
@@ -51,12 +51,12 @@ class EntityDeciderTest {
         return decision.reply();
     }
 
-    private void done(IdentityCommand.OfEntity command) {
+    private void assertAccepted(IdentityCommand.ForEntity command) {
         assertThat(when(command)).isEqualTo(new EntityDone(command.entity()));
         assertThat(events).hasSize(1);
     }
 
-    private void rejected(IdentityRejection reason, IdentityCommand.OfEntity command) {
+    private void assertRejected(IdentityRejection reason, IdentityCommand.ForEntity command) {
         assertThat(when(command))
                 .isInstanceOfSatisfying(
                         IdentityRejected.class, r -> assertThat(r.reason()).isEqualTo(reason));
@@ -84,55 +84,55 @@ class EntityDeciderTest {
     }
 
     @Test
-    void aGroupIsCreatedOnceAndDeletedWhenNothingDependsOnIt() {
-        done(create(STAFF, ""));
+    void createsGroupOnceAndDeletesItOnlyWhenUnused() {
+        assertAccepted(create(STAFF, ""));
         assertThat(events)
                 .containsExactly(
                         new EntityChanged(
                                 Given.command(1),
                                 EntityRow.of(STAFF, ID, "of the test", "", 100),
                                 100));
-        rejected(IdentityRejection.ENTITY_ALREADY_EXISTS, create(STAFF, ""));
-        done(inline(STAFF, "p", "{}"));
+        assertRejected(IdentityRejection.ENTITY_ALREADY_EXISTS, create(STAFF, ""));
+        assertAccepted(inline(STAFF, "p", "{}"));
         DeleteEntity delete = new DeleteEntity(Given.command(5), STAFF, 500);
-        rejected(IdentityRejection.DELETE_CONFLICT, delete);
-        done(inline(STAFF, "p", null));
+        assertRejected(IdentityRejection.DELETE_CONFLICT, delete);
+        assertAccepted(inline(STAFF, "p", null));
         isUsed = true;
-        rejected(IdentityRejection.DELETE_CONFLICT, delete);
+        assertRejected(IdentityRejection.DELETE_CONFLICT, delete);
         isUsed = false;
-        done(delete);
+        assertAccepted(delete);
         assertThat(events).containsExactly(new EntityDeleted(Given.command(5), STAFF, 500));
-        rejected(IdentityRejection.NO_SUCH_ENTITY, delete);
+        assertRejected(IdentityRejection.NO_SUCH_ENTITY, delete);
     }
 
     @Test
-    void aRetryIsAnsweredAsItsFirstWas() {
-        decided = when(create(STAFF, ""));
+    void retryGetsOriginalReply() {
+        previousReply = when(create(STAFF, ""));
         row = null;
-        assertThat(when(create(STAFF, ""))).isEqualTo(decided);
+        assertThat(when(create(STAFF, ""))).isEqualTo(previousReply);
         assertThat(events).isEmpty();
     }
 
     @Test
-    void whatIsCreatedHasAFormAndALimit() {
+    void createValidatesInputAndEnforcesLimits() {
         for (String name : List.of("", "a b", "a/b", "x".repeat(129))) {
-            rejected(IdentityRejection.INVALID_INPUT, create(Entity.group(name), ""));
+            assertRejected(IdentityRejection.INVALID_INPUT, create(Entity.group(name), ""));
         }
-        rejected(IdentityRejection.INVALID_INPUT, create(ALICE, ""));
-        rejected(IdentityRejection.INVALID_INPUT, create(STAFF, "{}"));
-        rejected(IdentityRejection.INVALID_INPUT, create(READERS, ""));
-        rejected(IdentityRejection.INVALID_INPUT, create(READERS, "x".repeat(6_145)));
+        assertRejected(IdentityRejection.INVALID_INPUT, create(ALICE, ""));
+        assertRejected(IdentityRejection.INVALID_INPUT, create(STAFF, "{}"));
+        assertRejected(IdentityRejection.INVALID_INPUT, create(READERS, ""));
+        assertRejected(IdentityRejection.INVALID_INPUT, create(READERS, "x".repeat(6_145)));
         for (EntityKind kind : List.of(EntityKind.GROUP, EntityKind.ROLE, EntityKind.POLICY)) {
             count = kind.countMax();
             String document = kind.documentCharsMax() == 0 ? "" : "{}";
-            rejected(IdentityRejection.LIMIT_EXCEEDED, create(new Entity(kind, "n"), document));
+            assertRejected(IdentityRejection.LIMIT_EXCEEDED, create(new Entity(kind, "n"), document));
         }
     }
 
     @Test
-    void aDocumentIsReplacedAndCounted() {
-        done(create(READERS, "{}"));
-        done(new ReplaceDocument(Given.command(6), READERS, "{ }", 600));
+    void replacingDocumentIncrementsVersion() {
+        assertAccepted(create(READERS, "{}"));
+        assertAccepted(new ReplaceDocument(Given.command(6), READERS, "{ }", 600));
         assertThat(row)
                 .isEqualTo(
                         new EntityRow(
@@ -147,55 +147,55 @@ class EntityDeciderTest {
                                 List.of(),
                                 List.of()));
         givenAlice();
-        rejected(
+        assertRejected(
                 IdentityRejection.INVALID_INPUT,
                 new ReplaceDocument(Given.command(6), ALICE, "{}", 600));
     }
 
     @Test
-    void allPoliciesOfAUserTogetherAreLimited() {
-        rejected(IdentityRejection.NO_SUCH_ENTITY, inline(ALICE, "b", "{}"));
+    void limitsTotalSizeOfInlinePolicies() {
+        assertRejected(IdentityRejection.NO_SUCH_ENTITY, inline(ALICE, "b", "{}"));
         givenAlice();
-        done(inline(ALICE, "b", "x".repeat(1_000)));
-        done(inline(ALICE, "a", "y".repeat(1_048)));
-        rejected(IdentityRejection.LIMIT_EXCEEDED, inline(ALICE, "b", "x".repeat(1_001)));
-        done(inline(ALICE, "b", "x"));
+        assertAccepted(inline(ALICE, "b", "x".repeat(1_000)));
+        assertAccepted(inline(ALICE, "a", "y".repeat(1_048)));
+        assertRejected(IdentityRejection.LIMIT_EXCEEDED, inline(ALICE, "b", "x".repeat(1_001)));
+        assertAccepted(inline(ALICE, "b", "x"));
         assertThat(row)
                 .satisfies(r ->
                         assertThat(r.inline())
                                 .containsExactly(
                                         new InlinePolicy("a", "y".repeat(1_048)),
                                         new InlinePolicy("b", "x")));
-        rejected(IdentityRejection.NO_SUCH_ENTITY, inline(ALICE, "c", null));
-        rejected(IdentityRejection.INVALID_INPUT, inline(ALICE, "a b", "{}"));
+        assertRejected(IdentityRejection.NO_SUCH_ENTITY, inline(ALICE, "c", null));
+        assertRejected(IdentityRejection.INVALID_INPUT, inline(ALICE, "a b", "{}"));
     }
 
     @Test
-    void aUserWithNothingLeftHasNoRow() {
+    void deletesRowOfUserWithoutPoliciesOrGroups() {
         givenAlice();
-        done(attach("readers", true));
-        done(join("staff", true));
-        done(attach("readers", false));
-        done(join("staff", false));
+        assertAccepted(attach("readers", true));
+        assertAccepted(join("staff", true));
+        assertAccepted(attach("readers", false));
+        assertAccepted(join("staff", false));
         assertThat(events).containsExactly(new EntityDeleted(Given.command(4), ALICE, 400));
     }
 
     @Test
-    void whatIsAttachedOrJoinedMustBeThereAndIsLimited() {
+    void attachAndJoinRequireExistingTargetAndEnforceLimits() {
         givenAlice();
-        otherIsThere = false;
-        rejected(IdentityRejection.NO_SUCH_ENTITY, attach("readers", true));
-        rejected(IdentityRejection.NO_SUCH_ENTITY, join("staff", true));
-        otherIsThere = true;
-        rejected(IdentityRejection.NO_SUCH_ENTITY, attach("readers", false));
-        rejected(IdentityRejection.NO_SUCH_ENTITY, join("staff", false));
+        targetExists = false;
+        assertRejected(IdentityRejection.NO_SUCH_ENTITY, attach("readers", true));
+        assertRejected(IdentityRejection.NO_SUCH_ENTITY, join("staff", true));
+        targetExists = true;
+        assertRejected(IdentityRejection.NO_SUCH_ENTITY, attach("readers", false));
+        assertRejected(IdentityRejection.NO_SUCH_ENTITY, join("staff", false));
         for (int i = 0; i < IdentityLimits.ATTACHED_MAX; i++) {
-            done(attach("p" + i, true));
-            done(join("g" + i, true));
+            assertAccepted(attach("p" + i, true));
+            assertAccepted(join("g" + i, true));
         }
-        rejected(IdentityRejection.LIMIT_EXCEEDED, attach("more", true));
-        rejected(IdentityRejection.LIMIT_EXCEEDED, join("more", true));
-        done(attach("p3", true)); // Repeating an attachment or membership is idempotent.
-        done(join("g3", true));
+        assertRejected(IdentityRejection.LIMIT_EXCEEDED, attach("more", true));
+        assertRejected(IdentityRejection.LIMIT_EXCEEDED, join("more", true));
+        assertAccepted(attach("p3", true)); // Repeating an attachment or membership is idempotent.
+        assertAccepted(join("g3", true));
     }
 }

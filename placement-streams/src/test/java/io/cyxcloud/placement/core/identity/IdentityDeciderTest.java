@@ -18,7 +18,7 @@ import io.cyxcloud.events.identity.IdentityEvent.AccessKeyStatusChanged;
 import io.cyxcloud.events.identity.IdentityEvent.UserCreated;
 import io.cyxcloud.events.identity.IdentityEvent.UserQuotaSet;
 import io.cyxcloud.events.identity.IdentityLimits;
-import io.cyxcloud.events.identity.SealedSecret;
+import io.cyxcloud.events.identity.EncryptedSecret;
 import io.cyxcloud.events.query.IdentityRejection;
 import io.cyxcloud.events.query.IdentityReply;
 import io.cyxcloud.events.query.IdentityReply.IdentityDone;
@@ -38,25 +38,25 @@ import org.junit.jupiter.api.Test;
 class IdentityDeciderTest {
     private static final String OWNER = "0123456789abcdef".repeat(4);
     private static final String KEY = "CYXKEYAAAAAAAAAAAAA1";
-    private static final SealedSecret SECRET =
-            new SealedSecret(
+    private static final EncryptedSecret SECRET =
+            new EncryptedSecret(
                     new WrappedKey("kek", Bytes.copyOf(new byte[60]), Bytes.copyOf(new byte[8])),
                     Bytes.ofHex("c0ffee"));
 
     private final List<IdentityEvent> events = new ArrayList<>();
     private @Nullable UserRow user;
-    private @Nullable IdentityReply decided;
+    private @Nullable IdentityReply previousReply;
     private boolean accessKeyTaken;
     private int userCount;
     private boolean hasPolicies;
 
-    private IdentityReply when(IdentityCommand.OfUser command) {
+    private IdentityReply when(IdentityCommand.ForUser command) {
         Decision<IdentityEvent, IdentityReply> decision =
                 IdentityDecider.decide(
-                        new IdentityState(decided, user, accessKeyTaken, userCount, hasPolicies),
+                        new IdentityState(previousReply, user, accessKeyTaken, userCount, hasPolicies),
                         command);
         for (IdentityEvent event : decision.events()) {
-            user = IdentityFold.apply(user, (IdentityEvent.OfUser) event).orElse(null);
+            user = IdentityFold.apply(user, (IdentityEvent.ForUser) event).orElse(null);
             events.add(event);
         }
         return decision.reply();
@@ -74,26 +74,26 @@ class IdentityDeciderTest {
         return new SetAccessKeyStatus(Given.command(3), KEY, status, 300);
     }
 
-    private static void rejects(IdentityReply reply, IdentityRejection reason) {
+    private static void assertRejected(IdentityReply reply, IdentityRejection reason) {
         assertThat(reply)
                 .isInstanceOfSatisfying(
                         IdentityRejected.class, r -> assertThat(r.reason()).isEqualTo(reason));
     }
 
     @Test
-    void aUserIsCreatedWithItsOwnerId() {
+    void createsUserWithOwnerId() {
         UserRow alice = new UserRow("alice", "Alice A.", OWNER, 100, List.of());
         assertThat(when(create("alice"))).isEqualTo(new IdentityDone(alice));
         assertThat(events)
                 .containsExactly(
                         new UserCreated(Given.command(1), "alice", "Alice A.", OWNER, 100));
-        rejects(when(create("alice")), IdentityRejection.ENTITY_ALREADY_EXISTS);
+        assertRejected(when(create("alice")), IdentityRejection.ENTITY_ALREADY_EXISTS);
     }
 
     @Test
-    void aQuotaIsSetOnceAndStaysWithNewKeys() {
+    void settingQuotaIsIdempotentAndSurvivesKeyCreation() {
         Quota quota = new Quota(1_000, 5);
-        rejects(
+        assertRejected(
                 when(new SetUserQuota(Given.command(2), "alice", quota, 1)),
                 IdentityRejection.NO_SUCH_ENTITY);
         var _ = when(create("alice"));
@@ -109,37 +109,37 @@ class IdentityDeciderTest {
     }
 
     @Test
-    void aRetryIsAnsweredAsItsFirstWas() {
-        decided = when(create("alice"));
+    void retryGetsOriginalReply() {
+        previousReply = when(create("alice"));
         user = null; // The user was deleted in between. The retry must not recreate the user.
-        assertThat(when(create("alice"))).isEqualTo(decided);
+        assertThat(when(create("alice"))).isEqualTo(previousReply);
         assertThat(events).hasSize(1);
     }
 
     @Test
-    void namesAndOwnerIdsHaveAForm() {
+    void rejectsMalformedNamesAndOwnerIds() {
         for (String name : List.of("", "a b", "a/b", "\u00e4", "x".repeat(65))) {
-            rejects(when(create(name)), IdentityRejection.INVALID_INPUT);
+            assertRejected(when(create(name)), IdentityRejection.INVALID_INPUT);
         }
-        rejects(
+        assertRejected(
                 when(new CreateUser(Given.command(1), "a", " ", OWNER, 1)),
                 IdentityRejection.INVALID_INPUT);
-        rejects(
+        assertRejected(
                 when(new CreateUser(Given.command(1), "a", "A", "cyxcloud-root", 1)),
                 IdentityRejection.INVALID_INPUT);
         assertThat(events).isEmpty();
     }
 
     @Test
-    void usersAreLimited() {
+    void limitsUserCount() {
         userCount = IdentityLimits.USERS_MAX;
-        rejects(when(create("alice")), IdentityRejection.LIMIT_EXCEEDED);
+        assertRejected(when(create("alice")), IdentityRejection.LIMIT_EXCEEDED);
         userCount--;
         assertThat(when(create("alice"))).isInstanceOf(IdentityDone.class);
     }
 
     @Test
-    void aKeyIsCreatedActiveAndItsSecretIsInTheEventOnly() {
+    void createsActiveKeyWithSecretOnlyInEvent() {
         var _ = when(create("alice"));
         UserRow alice =
                 new UserRow(
@@ -156,30 +156,30 @@ class IdentityDeciderTest {
     }
 
     @Test
-    void aKeyNeedsAUserAFormAndThatNobodyHasIt() {
-        rejects(when(createKey(KEY)), IdentityRejection.NO_SUCH_ENTITY);
+    void rejectsKeyThatIsMalformedTakenOrWithoutUser() {
+        assertRejected(when(createKey(KEY)), IdentityRejection.NO_SUCH_ENTITY);
         var _ = when(create("alice"));
         for (String key : List.of("", "short", "lower-case-is-not-it", "A".repeat(129))) {
-            rejects(when(createKey(key)), IdentityRejection.INVALID_INPUT);
+            assertRejected(when(createKey(key)), IdentityRejection.INVALID_INPUT);
         }
         accessKeyTaken = true;
-        rejects(when(createKey(KEY)), IdentityRejection.ENTITY_ALREADY_EXISTS);
+        assertRejected(when(createKey(KEY)), IdentityRejection.ENTITY_ALREADY_EXISTS);
     }
 
     @Test
-    void aUserHasTwoKeysAtMostWhateverTheirStatus() {
+    void limitsUserToTwoKeysRegardlessOfStatus() {
         var _ = when(create("alice"));
         var _ = when(createKey(KEY));
         var _ = when(set(AccessKeyStatus.INACTIVE));
         var _ = when(createKey("CYXKEYAAAAAAAAAAAAA2"));
-        rejects(when(createKey("CYXKEYAAAAAAAAAAAAA3")), IdentityRejection.LIMIT_EXCEEDED);
+        assertRejected(when(createKey("CYXKEYAAAAAAAAAAAAA3")), IdentityRejection.LIMIT_EXCEEDED);
         var _ = when(new DeleteAccessKey(Given.command(4), KEY, 400));
         assertThat(when(createKey("CYXKEYAAAAAAAAAAAAA3"))).isInstanceOf(IdentityDone.class);
     }
 
     @Test
-    void aStatusIsChangedOnce() {
-        rejects(when(set(AccessKeyStatus.INACTIVE)), IdentityRejection.NO_SUCH_ENTITY);
+    void settingKeyStatusIsIdempotent() {
+        assertRejected(when(set(AccessKeyStatus.INACTIVE)), IdentityRejection.NO_SUCH_ENTITY);
         var _ = when(create("alice"));
         var _ = when(createKey(KEY));
         assertThat(when(set(AccessKeyStatus.ACTIVE))).isInstanceOf(IdentityDone.class);
@@ -197,26 +197,26 @@ class IdentityDeciderTest {
     }
 
     @Test
-    void aUserIsDeletedAfterItsKeysAndPolicies() {
+    void deletesUserOnlyWithoutKeysAndPolicies() {
         DeleteUser delete = new DeleteUser(Given.command(5), "alice", 500);
-        rejects(when(delete), IdentityRejection.NO_SUCH_ENTITY);
+        assertRejected(when(delete), IdentityRejection.NO_SUCH_ENTITY);
         var _ = when(create("alice"));
         var _ = when(createKey(KEY));
-        rejects(when(delete), IdentityRejection.DELETE_CONFLICT);
+        assertRejected(when(delete), IdentityRejection.DELETE_CONFLICT);
         assertThat(when(new DeleteAccessKey(Given.command(4), KEY, 400)))
                 .isInstanceOf(IdentityDone.class);
         hasPolicies = true;
-        rejects(when(delete), IdentityRejection.DELETE_CONFLICT);
+        assertRejected(when(delete), IdentityRejection.DELETE_CONFLICT);
         hasPolicies = false;
         assertThat(when(delete)).isInstanceOf(IdentityDone.class);
         assertThat(user).isNull();
-        rejects(
+        assertRejected(
                 when(new DeleteAccessKey(Given.command(6), KEY, 600)),
                 IdentityRejection.NO_SUCH_ENTITY);
     }
 
     @Test
-    void anImpossibleEventIsAFault() {
+    void foldThrowsOnImpossibleEvent() {
         assertThatThrownBy(() ->
                         IdentityFold.apply(
                                 null,

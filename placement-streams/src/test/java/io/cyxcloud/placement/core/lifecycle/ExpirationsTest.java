@@ -6,7 +6,7 @@ import io.cyxcloud.events.bucket.Lifecycle;
 import io.cyxcloud.events.bucket.LifecycleFilter;
 import io.cyxcloud.events.bucket.LifecycleRule;
 import io.cyxcloud.events.bucket.LifecycleRule.AfterDays;
-import io.cyxcloud.events.bucket.LifecycleRule.LoneMarkers;
+import io.cyxcloud.events.bucket.LifecycleRule.ExpiredDeleteMarkers;
 import io.cyxcloud.events.bucket.LifecycleRule.OnDate;
 import io.cyxcloud.events.bucket.TransitionMinimum;
 import io.cyxcloud.events.object.ObjectVersion;
@@ -45,7 +45,7 @@ class ExpirationsTest {
     }
 
     @Test
-    void daysEndAtTheMidnightAfterThem() {
+    void roundsExpiryUpToNextMidnight() {
         Lifecycle lifecycle = lifecycle();
         assertThat(lifecycle.dueMs(ms("2014-01-15T10:30:00Z"), 3))
                 .isEqualTo(ms("2014-01-19T00:00:00Z"));
@@ -54,7 +54,7 @@ class ExpirationsTest {
     }
 
     @Test
-    void everyPartOfAFilterHasToHold() {
+    void filterRequiresAllConditions() {
         assertThat(expires(LifecycleFilter.ofPrefix(null))).isTrue();
         assertThat(expires(LifecycleFilter.ofPrefix("a/"))).isTrue();
         assertThat(expires(LifecycleFilter.ofPrefix("b/"))).isFalse();
@@ -67,13 +67,13 @@ class ExpirationsTest {
     }
 
     @Test
-    void theFirstRuleThatLetsGoIsTold() {
+    void reportsRuleWithEarliestExpiry() {
         LifecycleFilter all = LifecycleFilter.ofPrefix(null);
         long dateMs = ms("1970-01-03T00:00:00Z");
         Lifecycle lifecycle =
                 lifecycle(
                         rule("off", false, all, new AfterDays(1)),
-                        rule("markers", true, all, new LoneMarkers(true)),
+                        rule("markers", true, all, new ExpiredDeleteMarkers(true)),
                         rule("late", true, all, new AfterDays(9)),
                         rule("date", true, all, new OnDate(dateMs)),
                         rule("as late", true, all, new AfterDays(1)));
@@ -82,15 +82,15 @@ class ExpirationsTest {
     }
 
     @Test
-    void aWalkReachesEachKeyOnce() {
+    void scanPrefixesDoNotOverlap() {
         LifecycleRule[] rules =
                 List.of("b/c", "b", "a/", "b/", "b").stream()
                         .map(p -> rule(p, true, LifecycleFilter.ofPrefix(p), new AfterDays(1)))
                         .toArray(LifecycleRule[]::new);
-        assertThat(Reach.of(lifecycle(rules)))
-                .isEqualTo(new Reach(List.of("a/", "b"), List.of("a/", "b"), List.of()));
+        assertThat(LifecyclePrefixes.of(lifecycle(rules)))
+                .isEqualTo(new LifecyclePrefixes(List.of("a/", "b"), List.of("a/", "b"), List.of()));
         Lifecycle markers =
-                lifecycle(rule("m", true, LifecycleFilter.ofPrefix(null), new LoneMarkers(true)));
-        assertThat(Reach.of(markers)).isEqualTo(new Reach(List.of(), List.of(""), List.of()));
+                lifecycle(rule("m", true, LifecycleFilter.ofPrefix(null), new ExpiredDeleteMarkers(true)));
+        assertThat(LifecyclePrefixes.of(markers)).isEqualTo(new LifecyclePrefixes(List.of(), List.of(""), List.of()));
     }
 }

@@ -73,14 +73,14 @@ class ErasureDeciderTest {
     private static ObjectState withPast(ObjectState state, ObjectVersion... versions) {
         List<ObjectRow> rows =
                 Arrays.stream(versions).map(v -> new ObjectRow(v, command(1), null)).toList();
-        return state.withPast(new PastVersions(rows, Set.of(), 0));
+        return state.withHistory(new KeyHistory(rows, Set.of(), 0));
     }
 
     private static VersionId id(long number) {
         return new VersionId(Given.id(number));
     }
 
-    private static void rejects(
+    private static void assertRejected(
             Decision<ObjectEvent, ObjectReply> decision, Rejection reason, String detail) {
         assertThat(decision.events()).isEmpty();
         assertThat(decision.reply())
@@ -93,26 +93,26 @@ class ErasureDeciderTest {
     }
 
     @Test
-    void aKeyIsErasedWithAllThatItHadOnce() {
+    void erasesKeyWithItsHistory() {
         ObjectState state = withPast(given(committed(version(3, 10), 0)), version(1, 9));
         assertThat(erase(state, null, false))
                 .isEqualTo(
                         Decision.of(new ObjectAccepted(null, false), deleted(3, 0), erased(3, 1)));
         ObjectState after = ObjectFold.apply(state, List.of(deleted(3, 0), erased(3, 1)));
         assertThat(after.versions()).isEmpty();
-        assertThat(after.past())
-                .isEqualTo(new PastVersions(List.of(), Set.of(id(3), id(1)), LOG_MS));
+        assertThat(after.history())
+                .isEqualTo(new KeyHistory(List.of(), Set.of(id(3), id(1)), LOG_MS));
     }
 
     @Test
-    void whatWasDeletedBeforeIsErasedByItsName() {
+    void erasesDeletedVersionByName() {
         ObjectState state = withPast(given(), version(1, 9), version(2, 9));
         assertThat(erase(state, new ExactVersion(0, id(1)), false).events())
                 .containsExactly(erased(1));
     }
 
     @Test
-    void oneVersionGoesAndTheOthersAndDeleteMarkersStay() {
+    void erasingOneVersionKeepsOthersAndDeleteMarkers() {
         var marker = new DeleteMarkerCreated(command(3), BUCKET, "k", id(3), 3, false, 9);
         ObjectState state =
                 given(VERSIONED, committed(version(1, 5), 1), committed(version(2, 5), 2), marker);
@@ -126,19 +126,19 @@ class ErasureDeciderTest {
     }
 
     @Test
-    void whatIsLockedIsNotErasedNorAnythingBesideIt() {
+    void lockedVersionBlocksEntireErasure() {
         ObjectVersion held = version(1, 5).withLegalHold(true);
         ObjectVersion governed =
                 version(1, 5).withRetention(new Retention(LockMode.GOVERNANCE, LOG_MS + 1));
         ObjectVersion compliant =
                 version(1, 5).withRetention(new Retention(LockMode.COMPLIANCE, LOG_MS + 1));
-        ObjectVersion over =
+        ObjectVersion expired =
                 version(1, 5).withRetention(new Retention(LockMode.COMPLIANCE, LOG_MS));
-        rejects(erase(locked(held), null, true), Rejection.OBJECT_LOCKED, "a legal hold");
-        rejects(erase(locked(compliant), null, true), Rejection.OBJECT_LOCKED, "compliance");
-        rejects(erase(locked(governed), null, false), Rejection.OBJECT_LOCKED, "governance");
+        assertRejected(erase(locked(held), null, true), Rejection.OBJECT_LOCKED, "a legal hold");
+        assertRejected(erase(locked(compliant), null, true), Rejection.OBJECT_LOCKED, "compliance");
+        assertRejected(erase(locked(governed), null, false), Rejection.OBJECT_LOCKED, "governance");
         assertThat(erase(locked(governed), null, true).events()).hasSize(3);
-        assertThat(erase(locked(over), null, false).events()).hasSize(3);
+        assertThat(erase(locked(expired), null, false).events()).hasSize(3);
     }
 
     private static ObjectState locked(ObjectVersion version) {
@@ -149,46 +149,46 @@ class ErasureDeciderTest {
  * A point-in-time restore creates such versions. Erasing only one would leave the data readable through the other.
  */
     @Test
-    void versionsWithTheSameDataKeyGoTogetherOrNotAtAll() {
-        ObjectVersion again = version(2, 5).withBody(version(1, 5).body());
-        ObjectState state = given(VERSIONED, committed(version(1, 5), 1), committed(again, 2));
-        rejects(
+    void erasesVersionsSharingDataKeyAtomically() {
+        ObjectVersion restored = version(2, 5).withBody(version(1, 5).body());
+        ObjectState state = given(VERSIONED, committed(version(1, 5), 1), committed(restored, 2));
+        assertRejected(
                 erase(state, new ExactVersion(1, id(1)), false),
                 Rejection.INVALID_ARGUMENT,
                 new ExactVersion(2, id(2)).text());
         assertThat(erase(state, null, false).events())
                 .containsExactly(deleted(2, 2), deleted(1, 1), erased(2, 1));
-        ObjectState gone = withPast(given(VERSIONED, committed(again, 2)), version(1, 5));
+        ObjectState gone = withPast(given(VERSIONED, committed(restored, 2)), version(1, 5));
         assertThat(erase(gone, new ExactVersion(2, id(2)), false).events())
                 .as("a deleted version does not block the erasure")
                 .containsExactly(deleted(2, 2), erased(2, 1));
     }
 
     @Test
-    void whereThereIsNothingToEraseItIsSaid() {
-        rejects(erase(given(), null, false), Rejection.NO_SUCH_KEY, "no live or historical versions");
+    void rejectsErasureOfUnknownKeyOrVersion() {
+        assertRejected(erase(given(), null, false), Rejection.NO_SUCH_KEY, "no live or historical versions");
         ObjectState state = given(VERSIONED, committed(version(1, 5), 1));
-        rejects(erase(state, new ExactVersion(1, id(7)), false), Rejection.NO_SUCH_VERSION, "");
-        rejects(erase(state, new NullVersion(), false), Rejection.NO_SUCH_VERSION, "null");
+        assertRejected(erase(state, new ExactVersion(1, id(7)), false), Rejection.NO_SUCH_VERSION, "");
+        assertRejected(erase(state, new NullVersion(), false), Rejection.NO_SUCH_VERSION, "null");
     }
 
     @Test
-    void moreThanOneCommandMayChangeIsRefused() {
+    void rejectsErasureOfTooManyRows() {
         List<ObjectRow> rows =
                 Collections.nCopies(
                         ErasureDecider.ROWS_MAX + 1,
                         new ObjectRow(version(1, 5), command(1), null));
-        ObjectState state = given().withPast(new PastVersions(rows, Set.of(), 0));
-        rejects(erase(state, null, false), Rejection.INVALID_ARGUMENT, "10,000");
+        ObjectState state = given().withHistory(new KeyHistory(rows, Set.of(), 0));
+        assertRejected(erase(state, null, false), Rejection.INVALID_ARGUMENT, "10,000");
     }
 
     /**
  * Covers a restore that reads the version before the erasure and commits after it.
  */
     @Test
-    void nothingFromBeforeAnErasureIsRestored() {
-        ObjectState erased = given().withPast(new PastVersions(List.of(), Set.of(), 500));
-        rejects(restore(erased, 500), Rejection.NO_SUCH_VERSION, "erased at");
+    void rejectsRestoreFromBeforeErasure() {
+        ObjectState erased = given().withHistory(new KeyHistory(List.of(), Set.of(), 500));
+        assertRejected(restore(erased, 500), Rejection.NO_SUCH_VERSION, "erased at");
         assertThat(restore(erased, 501).events()).hasSize(1);
         assertThat(restore(erased, 0).events()).as("a write of new data").hasSize(1);
     }

@@ -12,7 +12,7 @@ import io.cyxcloud.events.bucket.Lifecycle;
 import io.cyxcloud.events.bucket.LifecycleFilter;
 import io.cyxcloud.events.bucket.LifecycleRule;
 import io.cyxcloud.events.bucket.LifecycleRule.AfterDays;
-import io.cyxcloud.events.bucket.LifecycleRule.LoneMarkers;
+import io.cyxcloud.events.bucket.LifecycleRule.ExpiredDeleteMarkers;
 import io.cyxcloud.events.bucket.TransitionMinimum;
 import io.cyxcloud.events.object.LockMode;
 import io.cyxcloud.events.object.ObjectCommand;
@@ -23,8 +23,8 @@ import io.cyxcloud.events.object.ObjectEvent.BucketRulesApplied;
 import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
-import io.cyxcloud.events.object.ObjectEvent.ObjectHeld;
-import io.cyxcloud.events.object.ObjectEvent.ObjectRetained;
+import io.cyxcloud.events.object.ObjectEvent.ObjectLegalHoldSet;
+import io.cyxcloud.events.object.ObjectEvent.ObjectRetentionSet;
 import io.cyxcloud.events.object.ObjectEvent.UploadAborted;
 import io.cyxcloud.events.object.ObjectEvent.UploadStarted;
 import io.cyxcloud.events.object.Retention;
@@ -67,7 +67,7 @@ class ExpiryDeciderTest {
     private static final LifecycleRule CURRENT = rule(new AfterDays(2), 0, 0, 0);
     private static final LifecycleRule NONCURRENT = rule(null, 2, 0, 0);
     private static final LifecycleRule ALL_BUT_TWO = rule(null, 2, 2, 0);
-    private static final LifecycleRule MARKERS = rule(new LoneMarkers(true), 0, 0, 0);
+    private static final LifecycleRule MARKERS = rule(new ExpiredDeleteMarkers(true), 0, 0, 0);
 
     private static ObjectState given(ObjectEvent... events) {
         return ObjectFold.apply(ObjectState.EMPTY, Arrays.asList(events));
@@ -105,7 +105,7 @@ class ExpiryDeciderTest {
     }
 
     @Test
-    void anObjectExpiresWhenItsDaysAreOverAndNotBefore() {
+    void expiresObjectExactlyWhenDue() {
         ObjectState state = given(rules(BucketVersioning.UNVERSIONED, CURRENT), committed(1));
         assertThat(expire(state, null, 3_000)).isEmpty();
         assertThat(expire(state, null, 3_001)).containsExactly(deleted(1, 3_001));
@@ -113,14 +113,14 @@ class ExpiryDeciderTest {
     }
 
     @Test
-    void aRewriteThatWinsTheRaceIsNotExpired() {
+    void doesNotExpireConcurrentOverwrite() {
         ObjectState state =
                 given(rules(BucketVersioning.UNVERSIONED, CURRENT), committed(1), committed(900));
         assertThat(expire(state, null, 3_001)).isEmpty();
     }
 
     @Test
-    void anExpiredVersionIsMarkedAndOneThatIsMarkedAlreadyIsLeft() {
+    void createsDeleteMarkerOnceForExpiredVersion() {
         ObjectState state = given(rules(BucketVersioning.ENABLED, CURRENT), committed(1));
         assertThat(expire(state, null, 3_001))
                 .containsExactly(
@@ -130,7 +130,7 @@ class ExpiryDeciderTest {
     }
 
     @Test
-    void aVersionGoesDaysAfterTheNextNewerOneWasWritten() {
+    void countsNoncurrentDaysFromSuccessorVersion() {
         ObjectState state =
                 given(rules(BucketVersioning.ENABLED, NONCURRENT), committed(1), committed(500));
         assertThat(expire(state, name(1), 3_499)).isEmpty();
@@ -140,7 +140,7 @@ class ExpiryDeciderTest {
     }
 
     @Test
-    void theNewestNoncurrentVersionsStay() {
+    void retainsNewestNoncurrentVersions() {
         ObjectState state =
                 ObjectFold.apply(
                         given(rules(BucketVersioning.ENABLED, ALL_BUT_TWO)),
@@ -151,7 +151,7 @@ class ExpiryDeciderTest {
     }
 
     @Test
-    void aMarkerGoesOnceItIsAllThatIsLeft() {
+    void removesDeleteMarkerOnceItIsOnlyVersion() {
         ObjectState state =
                 given(rules(BucketVersioning.ENABLED, MARKERS), committed(1), marked(2, 1_500));
         assertThat(expire(state, null, 9_000)).isEmpty();
@@ -163,20 +163,20 @@ class ExpiryDeciderTest {
     }
 
     @Test
-    void locksOutweighTheLifecycle() {
+    void objectLockOverridesLifecycle() {
         ObjectState state =
                 given(rules(BucketVersioning.ENABLED, NONCURRENT), committed(1), committed(2));
         Retention retention = new Retention(LockMode.GOVERNANCE, 5_000);
         ObjectState retained =
-                ObjectFold.apply(state, new ObjectRetained(BUCKET, "k", id(1), 1, retention, 9));
+                ObjectFold.apply(state, new ObjectRetentionSet(BUCKET, "k", id(1), 1, retention, 9));
         assertThat(expire(retained, name(1), 4_999)).isEmpty();
         assertThat(expire(retained, name(1), 5_000)).containsExactly(deleted(1, 5_000));
-        ObjectState held = ObjectFold.apply(state, new ObjectHeld(BUCKET, "k", id(1), 1, true, 9));
+        ObjectState held = ObjectFold.apply(state, new ObjectLegalHoldSet(BUCKET, "k", id(1), 1, true, 9));
         assertThat(expire(held, name(1), 9_000)).isEmpty();
     }
 
     @Test
-    void anUploadIsAbortedWhenItsDaysAreOver() {
+    void abortsUploadWhenDue() {
         ObjectState state =
                 given(
                         rules(BucketVersioning.ENABLED, rule(null, 0, 0, 1)),

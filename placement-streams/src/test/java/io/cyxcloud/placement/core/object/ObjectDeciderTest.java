@@ -19,12 +19,12 @@ import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.CommitPart;
 import io.cyxcloud.events.object.ObjectCommand.CompleteUpload;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
-import io.cyxcloud.events.object.ObjectCommand.SealBucket;
+import io.cyxcloud.events.object.ObjectCommand.FenceBucket;
 import io.cyxcloud.events.object.ObjectCommand.StartUpload;
-import io.cyxcloud.events.object.ObjectCommand.UnsealBucket;
+import io.cyxcloud.events.object.ObjectCommand.UnfenceBucket;
 import io.cyxcloud.events.object.ObjectEvent;
-import io.cyxcloud.events.object.ObjectEvent.BucketSealed;
-import io.cyxcloud.events.object.ObjectEvent.BucketUnsealed;
+import io.cyxcloud.events.object.ObjectEvent.BucketFenced;
+import io.cyxcloud.events.object.ObjectEvent.BucketUnfenced;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
 import io.cyxcloud.events.object.ObjectEvent.PartCommitted;
@@ -43,7 +43,7 @@ import io.cyxcloud.events.query.ObjectReply;
 import io.cyxcloud.events.query.ObjectReply.ObjectAccepted;
 import io.cyxcloud.events.query.ObjectReply.ObjectRejected;
 import io.cyxcloud.events.query.ObjectReply.ObjectWritten;
-import io.cyxcloud.events.query.ObjectReply.PartitionSealed;
+import io.cyxcloud.events.query.ObjectReply.PartitionFenced;
 import io.cyxcloud.events.query.Rejection;
 import io.cyxcloud.events.topic.Topics;
 import io.cyxcloud.events.value.VersionId;
@@ -80,7 +80,7 @@ class ObjectDeciderTest {
                 new VersionId(Given.id(number)), etag(number), 10, 1_000 + number, Map.of());
     }
 
-    private static void rejects(Decision<ObjectEvent, ObjectReply> decision, Rejection reason) {
+    private static void assertRejected(Decision<ObjectEvent, ObjectReply> decision, Rejection reason) {
         assertThat(decision.events()).isEmpty();
         assertThat(decision.reply())
                 .isInstanceOfSatisfying(
@@ -94,21 +94,21 @@ class ObjectDeciderTest {
     }
 
     @Test
-    void aRetriedCommitRepliesTheSameWithoutAnEvent() {
+    void retriedCommitGetsSameReplyWithoutEvent() {
         assertThat(when(given(committed(1)), commit(1, new IfAbsent())))
                 .isEqualTo(Decision.reply(written(1)));
     }
 
     @Test
-    void conditionsAreHeld() {
-        rejects(
+    void enforcesWriteConditions() {
+        assertRejected(
                 when(given(committed(1)), commit(2, new IfAbsent())),
                 Rejection.PRECONDITION_FAILED);
-        rejects(
+        assertRejected(
                 when(given(committed(1)), commit(2, new IfEtag(etag(9)))),
                 Rejection.PRECONDITION_FAILED);
-        rejects(when(given(), commit(2, new IfEtag(etag(9)))), Rejection.NO_SUCH_KEY);
-        rejects(
+        assertRejected(when(given(), commit(2, new IfEtag(etag(9)))), Rejection.NO_SUCH_KEY);
+        assertRejected(
                 when(given(committed(1)), commit(2, new IfAbsent(etag(1)))),
                 Rejection.PRECONDITION_FAILED);
         assertThat(when(given(committed(1)), commit(2, new IfAbsent(etag(9)))).events()).hasSize(1);
@@ -119,7 +119,7 @@ class ObjectDeciderTest {
     }
 
     @Test
-    void aKeyHasALimit() {
+    void limitsKeyLength() {
         String longest = "k".repeat(1_024);
         assertThat(
                         when(
@@ -132,7 +132,7 @@ class ObjectDeciderTest {
                                                 new Always()))
                                 .events())
                 .hasSize(1);
-        rejects(
+        assertRejected(
                 when(
                         given(),
                         new CommitObject(
@@ -141,7 +141,7 @@ class ObjectDeciderTest {
     }
 
     @Test
-    void aDeletionOfNothingIsAccepted() {
+    void acceptsDeletionOfMissingKey() {
         DeleteObject delete = new DeleteObject(command(3), BUCKET, "k", new Always(), 7);
         assertThat(when(given(), delete)).isEqualTo(Decision.reply(new ObjectAccepted()));
         assertThat(when(given(committed(1)), delete))
@@ -152,49 +152,49 @@ class ObjectDeciderTest {
     }
 
     @Test
-    void aSealedBucketTakesNothing() {
-        ObjectState sealed = given(started(), new BucketSealed(BUCKET, deletion(1), false));
-        rejects(when(sealed, commit(2, new Always())), Rejection.BUCKET_SEALED);
-        rejects(
-                when(sealed, new DeleteObject(command(3), BUCKET, "k", new Always(), 7)),
-                Rejection.BUCKET_SEALED);
-        rejects(
-                when(sealed, new StartUpload(command(4), BUCKET, "k", upload(2), TEMPLATE, 7)),
-                Rejection.BUCKET_SEALED);
-        rejects(
-                when(sealed, new CommitPart(command(5), BUCKET, "k", upload(1), part(1, 1, 1))),
-                Rejection.BUCKET_SEALED);
-        rejects(when(sealed, complete(1)), Rejection.BUCKET_SEALED);
+    void fencedBucketRejectsAllCommands() {
+        ObjectState fenced = given(started(), new BucketFenced(BUCKET, deletion(1), false));
+        assertRejected(when(fenced, commit(2, new Always())), Rejection.BUCKET_FENCED);
+        assertRejected(
+                when(fenced, new DeleteObject(command(3), BUCKET, "k", new Always(), 7)),
+                Rejection.BUCKET_FENCED);
+        assertRejected(
+                when(fenced, new StartUpload(command(4), BUCKET, "k", upload(2), TEMPLATE, 7)),
+                Rejection.BUCKET_FENCED);
+        assertRejected(
+                when(fenced, new CommitPart(command(5), BUCKET, "k", upload(1), part(1, 1, 1))),
+                Rejection.BUCKET_FENCED);
+        assertRejected(when(fenced, complete(1)), Rejection.BUCKET_FENCED);
     }
 
     @Test
-    void aSealSaysWhetherThePartitionIsEmptyAndReplacesAnother() {
-        SealBucket seal = new SealBucket(command(1), BUCKET, deletion(2));
-        assertThat(when(given(new BucketSealed(BUCKET, deletion(1), false)), seal))
+    void fenceReportsEmptinessAndReplacesPreviousFence() {
+        FenceBucket seal = new FenceBucket(command(1), BUCKET, deletion(2));
+        assertThat(when(given(new BucketFenced(BUCKET, deletion(1), false)), seal))
                 .isEqualTo(
                         Decision.of(
-                                new PartitionSealed(true),
-                                new BucketSealed(BUCKET, deletion(2), true)));
+                                new PartitionFenced(true),
+                                new BucketFenced(BUCKET, deletion(2), true)));
     }
 
     @Test
-    void onlyItsOwnDeletionUnseals() {
-        ObjectState sealed = given(new BucketSealed(BUCKET, deletion(2), true));
-        assertThat(when(sealed, new UnsealBucket(command(1), BUCKET, deletion(1))))
+    void onlyMatchingDeletionLiftsFence() {
+        ObjectState fenced = given(new BucketFenced(BUCKET, deletion(2), true));
+        assertThat(when(fenced, new UnfenceBucket(command(1), BUCKET, deletion(1))))
                 .isEqualTo(Decision.reply(new ObjectAccepted()));
-        assertThat(when(sealed, new UnsealBucket(command(1), BUCKET, deletion(2))))
+        assertThat(when(fenced, new UnfenceBucket(command(1), BUCKET, deletion(2))))
                 .isEqualTo(
-                        Decision.of(new ObjectAccepted(), new BucketUnsealed(BUCKET, deletion(2))));
+                        Decision.of(new ObjectAccepted(), new BucketUnfenced(BUCKET, deletion(2))));
     }
 
     @Test
-    void anUploadIsPutTogether() {
+    void assemblesMultipartUpload() {
         ObjectState state =
                 given(
                         started(),
-                        partDone(1, 11, 5 * MIB),
-                        partDone(2, 12, 5 * MIB),
-                        partDone(9, 19, 3));
+                        partCommitted(1, 11, 5 * MIB),
+                        partCommitted(2, 12, 5 * MIB),
+                        partCommitted(9, 19, 3));
         Decision<ObjectEvent, ObjectReply> decision = when(state, complete(1, 2, 9));
         // The md5sum of the three binary MD5 digests.
         String etag = UploadAssembly.etag(List.copyOf(state.parts().values()));
@@ -222,7 +222,7 @@ class ObjectDeciderTest {
     }
 
     @Test
-    void anUploadsChecksumIsThatOfItsParts() {
+    void derivesUploadChecksumFromParts() {
         UploadChecksum rule = new UploadChecksum("CRC32", ChecksumType.COMPOSITE);
         ObjectTemplate template = new ObjectTemplate("STANDARD", Map.of(), Map.of(), rule);
         UploadPart plain = part(1, 11, 5 * MIB);
@@ -241,9 +241,9 @@ class ObjectDeciderTest {
                                         .isEqualTo(Map.of("CRC32", "IUTfHA==-1")));
         assertThat(when(state, expecting("IUTfHA==-1")).events()).hasSize(2);
         assertThat(when(state, expecting("IUTfHA==")).events()).hasSize(2);
-        rejects(when(state, expecting("AAAAAA==-1")), Rejection.BAD_DIGEST);
-        ObjectState without = given(started(), partDone(1, 11, 5 * MIB));
-        rejects(when(without, expecting("IUTfHA==-1")), Rejection.BAD_DIGEST);
+        assertRejected(when(state, expecting("AAAAAA==-1")), Rejection.BAD_DIGEST);
+        ObjectState without = given(started(), partCommitted(1, 11, 5 * MIB));
+        assertRejected(when(without, expecting("IUTfHA==-1")), Rejection.BAD_DIGEST);
     }
 
     @Test
@@ -259,7 +259,7 @@ class ObjectDeciderTest {
         }
         var version = UploadAssembly.assemble(template, parts, complete(numbers));
         var event = new ObjectCommitted(command(50), BUCKET, "k", version, upload(1));
-        assertThat(AvroCodec.ofEvents(ObjectEvent.class).encode(event))
+        assertThat(AvroCodec.forEvents(ObjectEvent.class).encode(event))
                 .hasSizeBetween(1 << 20, Topics.RECORD_BYTES_MAX * 9 / 10);
     }
 
@@ -278,14 +278,14 @@ class ObjectDeciderTest {
     }
 
     @Test
-    void partsMustBeThereInOrderAndLargeEnough() {
+    void rejectsMissingUnorderedOrUndersizedParts() {
         ObjectState state =
-                given(started(), partDone(1, 11, 5 * MIB - 1), partDone(2, 12, 5 * MIB));
-        rejects(when(state, complete()), Rejection.INVALID_ARGUMENT);
-        rejects(when(state, complete(2, 1)), Rejection.INVALID_PART_ORDER);
-        rejects(when(state, complete(2, 2)), Rejection.INVALID_PART_ORDER);
-        rejects(when(state, complete(2, 3)), Rejection.INVALID_PART);
-        rejects(when(state, complete(1, 2)), Rejection.ENTITY_TOO_SMALL);
+                given(started(), partCommitted(1, 11, 5 * MIB - 1), partCommitted(2, 12, 5 * MIB));
+        assertRejected(when(state, complete()), Rejection.INVALID_ARGUMENT);
+        assertRejected(when(state, complete(2, 1)), Rejection.INVALID_PART_ORDER);
+        assertRejected(when(state, complete(2, 2)), Rejection.INVALID_PART_ORDER);
+        assertRejected(when(state, complete(2, 3)), Rejection.INVALID_PART);
+        assertRejected(when(state, complete(1, 2)), Rejection.ENTITY_TOO_SMALL);
         assertThat(when(state, complete(1)).events()).hasSize(2);
         CompleteUpload wrongEtag =
                 new CompleteUpload(
@@ -298,24 +298,24 @@ class ObjectDeciderTest {
                         new Always(),
                         99,
                         null);
-        rejects(when(state, wrongEtag), Rejection.INVALID_PART);
+        assertRejected(when(state, wrongEtag), Rejection.INVALID_PART);
     }
 
     @Test
-    void anUploadThatIsOverIsNotThere() {
-        ObjectState over = given(started(), new UploadAborted(BUCKET, "k", upload(1), 8));
-        rejects(when(over, complete(1)), Rejection.NO_SUCH_UPLOAD);
-        rejects(
-                when(over, new AbortUpload(command(6), BUCKET, "k", upload(1), 9)),
+    void rejectsCommandsForAbortedUpload() {
+        ObjectState aborted = given(started(), new UploadAborted(BUCKET, "k", upload(1), 8));
+        assertRejected(when(aborted, complete(1)), Rejection.NO_SUCH_UPLOAD);
+        assertRejected(
+                when(aborted, new AbortUpload(command(6), BUCKET, "k", upload(1), 9)),
                 Rejection.NO_SUCH_UPLOAD);
-        rejects(
-                when(over, new CommitPart(command(5), BUCKET, "k", upload(1), part(1, 1, 1))),
+        assertRejected(
+                when(aborted, new CommitPart(command(5), BUCKET, "k", upload(1), part(1, 1, 1))),
                 Rejection.NO_SUCH_UPLOAD);
     }
 
     @Test
-    void aPartMayBeSentAgain() {
-        ObjectState state = given(started(), partDone(1, 11, 10));
+    void acceptsRetriedAndReplacedParts() {
+        ObjectState state = given(started(), partCommitted(1, 11, 10));
         assertThat(when(state, new CommitPart(command(5), BUCKET, "k", upload(1), part(1, 11, 10))))
                 .isEqualTo(Decision.reply(new ObjectAccepted()));
         assertThat(
@@ -328,14 +328,14 @@ class ObjectDeciderTest {
                                                 upload(1),
                                                 part(1, 12, 20)))
                                 .events())
-                .containsExactly(partDone(1, 12, 20));
+                .containsExactly(partCommitted(1, 12, 20));
     }
 
     private static UploadStarted started() {
         return new UploadStarted(command(40), BUCKET, "k", upload(1), TEMPLATE, 7);
     }
 
-    private static PartCommitted partDone(int number, long content, long lengthBytes) {
+    private static PartCommitted partCommitted(int number, long content, long lengthBytes) {
         return new PartCommitted(BUCKET, "k", upload(1), part(number, content, lengthBytes));
     }
 

@@ -27,7 +27,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class StreamReferencesTest {
-    private static final StreamReferences.At AT = new StreamReferences.At(3, 77, 5_000);
+    private static final StreamReferences.CommandPosition AT = new StreamReferences.CommandPosition(3, 77, 5_000);
     private static final long PART_BYTES = 5 << 20;
 
     private ObjectState state = ObjectState.EMPTY;
@@ -94,7 +94,7 @@ class StreamReferencesTest {
         return OwnerId.of(Given.upload(1));
     }
 
-    private static StreamEvent needed(long stream, OwnerId owner, int chunks) {
+    private static StreamEvent referenced(long stream, OwnerId owner, int chunks) {
         return new StreamReferenced(new StreamId(Given.id(stream)), owner, chunks, 3, 77, 5_000);
     }
 
@@ -107,10 +107,10 @@ class StreamReferencesTest {
     }
 
     @Test
-    void aCommitNeedsItsStreamAndAnOverwriteAndADeleteLetItGo() {
-        assertThat(commit(1)).containsExactly(needed(1, version(1), 1));
+    void commitReferencesStreamAndOverwriteOrDeleteReleasesIt() {
+        assertThat(commit(1)).containsExactly(referenced(1, version(1), 1));
         assertThat(commit(1)).as("a retry").isEmpty();
-        assertThat(commit(2)).containsExactly(released(1, version(1)), needed(2, version(2), 1));
+        assertThat(commit(2)).containsExactly(released(1, version(1)), referenced(2, version(2), 1));
         assertThat(
                         when(
                                 new CommitObject(
@@ -129,11 +129,11 @@ class StreamReferencesTest {
  * An overwritten stream is retained for as-of reads, so the erasure releases it again, permanently.
  */
     @Test
-    void whatIsErasedGoesAtOnce() {
+    void erasureReleasesStreamsImmediately() {
         var _ = commit(1);
         ObjectRow past = requireNonNull(state.row());
         var _ = commit(2);
-        state = state.withPast(new PastVersions(List.of(past, past), Set.of(), 0));
+        state = state.withHistory(new KeyHistory(List.of(past, past), Set.of(), 0));
         assertThat(when(new EraseObject(Given.command(3), Given.BUCKET, "k", null, "me", false)))
                 .containsExactly(
                         released(2, version(2)),
@@ -146,21 +146,21 @@ class StreamReferencesTest {
     @Test
     void aReplacedPartIsReleasedAndAnAbortReleasesAll() {
         start();
-        assertThat(part(1, 11)).containsExactly(needed(11, upload(), 2));
-        assertThat(part(1, 12)).containsExactly(released(11, upload()), needed(12, upload(), 2));
-        assertThat(part(2, 13)).containsExactly(needed(13, upload(), 2));
+        assertThat(part(1, 11)).containsExactly(referenced(11, upload(), 2));
+        assertThat(part(1, 12)).containsExactly(released(11, upload()), referenced(12, upload(), 2));
+        assertThat(part(2, 13)).containsExactly(referenced(13, upload(), 2));
         assertThat(when(new AbortUpload(Given.command(20), Given.BUCKET, "k", Given.upload(1), 7)))
                 .containsExactlyInAnyOrder(released(12, upload()), released(13, upload()));
     }
 
     @Test
-    void anObjectInheritsTheUploadsClaimAndLeftOutPartsAreReleased() {
+    void objectInheritsUploadReferencesAndOmittedPartsAreReleased() {
         var _ = commit(5);
         start();
         var _ = part(1, 11);
         var _ = part(2, 12);
         assertThat(complete(Given.part(1, 11, PART_BYTES)))
                 .containsExactlyInAnyOrder(released(5, version(5)), released(12, upload()));
-        assertThat(commit(6)).containsExactly(released(11, upload()), needed(6, version(6), 1));
+        assertThat(commit(6)).containsExactly(released(11, upload()), referenced(6, version(6), 1));
     }
 }

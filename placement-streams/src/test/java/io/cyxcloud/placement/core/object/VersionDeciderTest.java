@@ -10,14 +10,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cyxcloud.events.bucket.BucketRules;
 import io.cyxcloud.events.bucket.BucketVersioning;
 import io.cyxcloud.events.bucket.DefaultRetention;
-import io.cyxcloud.events.object.AccessList;
+import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.events.object.LockMode;
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.ApplyBucketRules;
 import io.cyxcloud.events.object.ObjectCommand.CommitObject;
 import io.cyxcloud.events.object.ObjectCommand.DeleteObject;
-import io.cyxcloud.events.object.ObjectCommand.HoldObject;
-import io.cyxcloud.events.object.ObjectCommand.RetainObject;
+import io.cyxcloud.events.object.ObjectCommand.SetObjectLegalHold;
+import io.cyxcloud.events.object.ObjectCommand.SetObjectRetention;
 import io.cyxcloud.events.object.ObjectCommand.SetObjectAcl;
 import io.cyxcloud.events.object.ObjectCommand.TagObject;
 import io.cyxcloud.events.object.ObjectEvent;
@@ -26,8 +26,8 @@ import io.cyxcloud.events.object.ObjectEvent.DeleteMarkerCreated;
 import io.cyxcloud.events.object.ObjectEvent.ObjectAclSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectCommitted;
 import io.cyxcloud.events.object.ObjectEvent.ObjectDeleted;
-import io.cyxcloud.events.object.ObjectEvent.ObjectHeld;
-import io.cyxcloud.events.object.ObjectEvent.ObjectRetained;
+import io.cyxcloud.events.object.ObjectEvent.ObjectLegalHoldSet;
+import io.cyxcloud.events.object.ObjectEvent.ObjectRetentionSet;
 import io.cyxcloud.events.object.ObjectEvent.ObjectTagged;
 import io.cyxcloud.events.object.Retention;
 import io.cyxcloud.events.object.WriteCondition;
@@ -106,8 +106,8 @@ class VersionDeciderTest {
         return new DeleteObject(command(number), BUCKET, "k", condition, 9, version, bypass);
     }
 
-    private static RetainObject retain(@Nullable Retention retention, boolean bypass, long atMs) {
-        return new RetainObject(command(99), BUCKET, "k", null, retention, bypass, atMs);
+    private static SetObjectRetention retain(@Nullable Retention retention, boolean bypass, long atMs) {
+        return new SetObjectRetention(command(99), BUCKET, "k", null, retention, bypass, atMs);
     }
 
     private static VersionId id(long number) {
@@ -122,7 +122,7 @@ class VersionDeciderTest {
         return ObjectWritten.of(version(number, 10), name);
     }
 
-    private static void rejects(Decision<ObjectEvent, ObjectReply> decision, Rejection reason) {
+    private static void assertRejected(Decision<ObjectEvent, ObjectReply> decision, Rejection reason) {
         assertThat(decision.events()).isEmpty();
         assertThat(decision.reply())
                 .isInstanceOfSatisfying(
@@ -138,17 +138,17 @@ class VersionDeciderTest {
     }
 
     @Test
-    void versionsAreNumberedInTheOrderOfTheLog() {
+    void numbersVersionsInLogOrder() {
         assertThat(when(given(ENABLED), commit(1, new Always())))
                 .isEqualTo(Decision.of(written(1, name(1, 1)), committed(1, 1, false)));
         ObjectState two = given(ENABLED, committed(1, 1, false), committed(2, 2, false));
         assertThat(requireNonNull(two.row()).id()).isEqualTo(id(2));
-        assertThat(two.older().values())
+        assertThat(two.noncurrent().values())
                 .containsExactly(new ObjectRow(version(1, 10), command(1), null, 1, false));
     }
 
     @Test
-    void theNullVersionOfBeforeStaysAndIsReplacedOnceSuspended() {
+    void keepsNullVersionUntilReplacedWhileSuspended() {
         ObjectState state = given(committed(1, 0, true), ENABLED, committed(2, 1, false));
         assertThat(requireNonNull(state.find(new NullVersion())).id()).isEqualTo(id(1));
         ObjectState suspended = ObjectFold.apply(state, SUSPENDED);
@@ -159,7 +159,7 @@ class VersionDeciderTest {
     }
 
     @Test
-    void aDeletionMakesAMarkerAndARetryRepliesTheSame() {
+    void deleteCreatesMarkerAndRetryGetsSameReply() {
         ObjectState state = given(ENABLED, committed(1, 1, false));
         ObjectAccepted reply = new ObjectAccepted(name(7, 2), true);
         assertThat(when(state, delete(7, null))).isEqualTo(Decision.of(reply, marked(7, 2, false)));
@@ -169,13 +169,13 @@ class VersionDeciderTest {
     }
 
     @Test
-    void aMarkerThatGoesBringsTheObjectBack() {
+    void deletingMarkerRestoresObject() {
         ObjectState state = given(ENABLED, committed(1, 1, false), marked(7, 2, false));
         assertThat(when(state, delete(8, name(7, 2))))
                 .isEqualTo(Decision.of(new ObjectAccepted(name(7, 2), true), deleted(7, 2)));
         ObjectState after = ObjectFold.apply(state, deleted(7, 2));
         assertThat(requireNonNull(after.row()).id()).isEqualTo(id(1));
-        assertThat(after.older()).isEmpty();
+        assertThat(after.noncurrent()).isEmpty();
     }
 
     @Test
@@ -192,22 +192,22 @@ class VersionDeciderTest {
     }
 
     @Test
-    void aVersionThatIsNotThereIsGoneAlready() {
+    void acceptsDeletionOfMissingVersion() {
         ObjectState state = given(ENABLED, committed(1, 1, false));
         assertThat(when(state, delete(8, name(2, 1))))
                 .isEqualTo(Decision.reply(new ObjectAccepted(name(2, 1), false)));
     }
 
     @Test
-    void aMarkerIsNoObjectForConditions() {
+    void conditionsTreatDeleteMarkerAsMissingObject() {
         ObjectState state = given(ENABLED, committed(1, 1, false), marked(7, 2, false));
         assertThat(when(state, commit(3, new IfAbsent())).events()).hasSize(1);
-        rejects(when(state, commit(3, new IfEtag(Given.etag(1)))), Rejection.NO_SUCH_KEY);
+        assertRejected(when(state, commit(3, new IfEtag(Given.etag(1)))), Rejection.NO_SUCH_KEY);
         ObjectState object = given(ENABLED, committed(1, 1, false));
-        rejects(
+        assertRejected(
                 when(object, delete(3, new IfEtag(Given.etag(2)), null, false)),
                 Rejection.PRECONDITION_FAILED);
-        rejects(
+        assertRejected(
                 when(object, delete(3, new IfEtag(Given.etag(2)), name(1, 1), false)),
                 Rejection.PRECONDITION_FAILED);
         assertThat(when(object, delete(3, new IfEtag(Given.etag(1)), null, false)).events())
@@ -225,20 +225,20 @@ class VersionDeciderTest {
         assertThat(when(after, tag))
                 .isEqualTo(Decision.reply(new ObjectAccepted(name(1, 1), false)));
         assertThat(after.row()).isEqualTo(state.row());
-        rejects(
+        assertRejected(
                 when(
                         given(ENABLED, marked(7, 1, false)),
                         new TagObject(command(9), BUCKET, "k", null, Map.of(), 9)),
                 Rejection.IS_DELETE_MARKER);
-        rejects(
+        assertRejected(
                 when(given(), new TagObject(command(9), BUCKET, "k", null, Map.of(), 9)),
                 Rejection.NO_SUCH_KEY);
     }
 
     @Test
-    void anAccessListIsSetOnTheVersionThatWasFoundAndNoOther() {
+    void setsAclOnlyOnExpectedVersion() {
         ObjectState state = given(ENABLED, committed(1, 1, false), committed(2, 2, false));
-        AccessList acl = AccessList.ofOwner("bob");
+        Acl acl = Acl.ofOwner("bob");
         SetObjectAcl set = new SetObjectAcl(command(9), BUCKET, "k", null, id(2), acl, 9);
         ObjectAclSet done = new ObjectAclSet(BUCKET, "k", id(2), 2, acl, 9);
         assertThat(when(state, set))
@@ -247,52 +247,52 @@ class VersionDeciderTest {
         assertThat(Objects.requireNonNull(after.row()).version().acl()).isEqualTo(acl);
         assertThat(when(after, set))
                 .isEqualTo(Decision.reply(new ObjectAccepted(name(2, 2), false)));
-        rejects(
+        assertRejected(
                 when(state, new SetObjectAcl(command(9), BUCKET, "k", null, id(1), acl, 9)),
                 Rejection.PRECONDITION_FAILED);
-        rejects(
+        assertRejected(
                 when(given(), new SetObjectAcl(command(9), BUCKET, "k", null, id(1), acl, 9)),
                 Rejection.NO_SUCH_KEY);
     }
 
     @Test
-    void aRetainedVersionIsNotDeletedButMayBeMarked() {
+    void retentionBlocksDeletionButAllowsDeleteMarker() {
         ObjectState state =
                 given(
                         LOCK,
                         committed(1, 1, false),
-                        new ObjectRetained(BUCKET, "k", id(1), 1, GOVERNED, 9));
-        rejects(when(state, delete(8, name(1, 1))), Rejection.OBJECT_LOCKED);
+                        new ObjectRetentionSet(BUCKET, "k", id(1), 1, GOVERNED, 9));
+        assertRejected(when(state, delete(8, name(1, 1))), Rejection.OBJECT_LOCKED);
         assertThat(when(state, delete(8, new Always(), name(1, 1), true)).events()).hasSize(1);
         assertThat(when(state, delete(8, null)).events()).hasSize(1);
         ObjectState strict =
-                ObjectFold.apply(state, new ObjectRetained(BUCKET, "k", id(1), 1, COMPLIANT, 9));
-        rejects(when(strict, delete(8, new Always(), name(1, 1), true)), Rejection.OBJECT_LOCKED);
+                ObjectFold.apply(state, new ObjectRetentionSet(BUCKET, "k", id(1), 1, COMPLIANT, 9));
+        assertRejected(when(strict, delete(8, new Always(), name(1, 1), true)), Rejection.OBJECT_LOCKED);
         DeleteObject late =
                 new DeleteObject(command(8), BUCKET, "k", new Always(), 5_000, name(1, 1), false);
         assertThat(when(strict, late).events()).hasSize(1);
     }
 
     @Test
-    void aLegalHoldYieldsToNothing() {
-        ObjectHeld held = new ObjectHeld(BUCKET, "k", id(1), 1, true, 9);
+    void legalHoldCannotBeBypassed() {
+        ObjectLegalHoldSet held = new ObjectLegalHoldSet(BUCKET, "k", id(1), 1, true, 9);
         ObjectState state = given(LOCK, committed(1, 1, false));
-        assertThat(when(state, new HoldObject(command(9), BUCKET, "k", null, true, 9)))
+        assertThat(when(state, new SetObjectLegalHold(command(9), BUCKET, "k", null, true, 9)))
                 .isEqualTo(Decision.of(new ObjectAccepted(name(1, 1), false), held));
-        rejects(
+        assertRejected(
                 when(ObjectFold.apply(state, held), delete(8, new Always(), name(1, 1), true)),
                 Rejection.OBJECT_LOCKED);
     }
 
     @Test
-    void aRetentionIsLoosenedByBypassOnly() {
+    void weakeningRetentionRequiresBypass() {
         ObjectState governed =
                 given(
                         LOCK,
                         committed(1, 1, false),
-                        new ObjectRetained(BUCKET, "k", id(1), 1, GOVERNED, 9));
-        rejects(when(governed, retain(null, false, 9)), Rejection.OBJECT_LOCKED);
-        rejects(when(governed, retain(COMPLIANT, false, 9)), Rejection.OBJECT_LOCKED);
+                        new ObjectRetentionSet(BUCKET, "k", id(1), 1, GOVERNED, 9));
+        assertRejected(when(governed, retain(null, false, 9)), Rejection.OBJECT_LOCKED);
+        assertRejected(when(governed, retain(COMPLIANT, false, 9)), Rejection.OBJECT_LOCKED);
         assertThat(when(governed, retain(null, true, 9)).events()).hasSize(1);
         assertThat(when(governed, retain(null, false, 5_000)).events()).hasSize(1);
         assertThat(
@@ -300,32 +300,32 @@ class VersionDeciderTest {
                                 .events())
                 .hasSize(1);
         ObjectState compliant =
-                ObjectFold.apply(governed, new ObjectRetained(BUCKET, "k", id(1), 1, COMPLIANT, 9));
-        rejects(when(compliant, retain(null, true, 9)), Rejection.OBJECT_LOCKED);
-        rejects(when(compliant, retain(GOVERNED, true, 9)), Rejection.OBJECT_LOCKED);
+                ObjectFold.apply(governed, new ObjectRetentionSet(BUCKET, "k", id(1), 1, COMPLIANT, 9));
+        assertRejected(when(compliant, retain(null, true, 9)), Rejection.OBJECT_LOCKED);
+        assertRejected(when(compliant, retain(GOVERNED, true, 9)), Rejection.OBJECT_LOCKED);
     }
 
     @Test
-    void aClockThatIsAheadOfTheLogEndsNoRetention() {
+    void fastSenderClockDoesNotEndRetention() {
         ObjectState governed =
                 given(
                         LOCK,
                         committed(1, 1, false),
-                        new ObjectRetained(BUCKET, "k", id(1), 1, GOVERNED, 9));
+                        new ObjectRetentionSet(BUCKET, "k", id(1), 1, GOVERNED, 9));
         DeleteObject late =
                 new DeleteObject(command(8), BUCKET, "k", new Always(), 9_000, name(1, 1), false);
-        rejects(ObjectDecider.decide(governed, late, 4_999), Rejection.OBJECT_LOCKED);
-        rejects(
+        assertRejected(ObjectDecider.decide(governed, late, 4_999), Rejection.OBJECT_LOCKED);
+        assertRejected(
                 ObjectDecider.decide(governed, retain(null, false, 9_000), 4_999),
                 Rejection.OBJECT_LOCKED);
         assertThat(ObjectDecider.decide(governed, late, 5_000).events()).hasSize(1);
     }
 
     @Test
-    void aLockNeedsABucketThatHasIt() {
+    void retentionRequiresObjectLockOnBucket() {
         ObjectState state = given(ENABLED, committed(1, 1, false));
-        rejects(when(state, retain(GOVERNED, false, 9)), Rejection.LOCK_NOT_ENABLED);
-        rejects(
+        assertRejected(when(state, retain(GOVERNED, false, 9)), Rejection.LOCK_NOT_ENABLED);
+        assertRejected(
                 when(
                         state,
                         new CommitObject(
@@ -338,7 +338,7 @@ class VersionDeciderTest {
     }
 
     @Test
-    void theBucketsDefaultIsTheRetentionOfNewVersions() {
+    void appliesDefaultRetentionToNewVersions() {
         ObjectState state =
                 given(
                         rules(
@@ -358,7 +358,7 @@ class VersionDeciderTest {
     }
 
     @Test
-    void aNameIsReadAsItIsWritten() {
+    void versionNameRoundTrips() {
         VersionName name = name(5, 1L << 40);
         assertThat(name.text()).hasSize(32);
         assertThat(VersionName.parse(name.text())).isEqualTo(name);

@@ -64,7 +64,7 @@ class PlacementTest {
     }
 
     @Test
-    void fourteenOfFourteen() {
+    void usesAllNodesWhenClusterSizeEqualsShardCount() {
         Chosen all =
                 chosen(
                         Placement.over(map(fourteen(Set.of())))
@@ -75,16 +75,16 @@ class PlacementTest {
     }
 
     @Test
-    void unhealthyMembersFillUpAtTheEnd() {
+    void unhealthyMembersFillLastSlots() {
         List<NodeInfo> nodes = fourteen(Set.of(1, 2, 5));
         Chosen choice = chosen(Placement.over(map(nodes)).choose(chunk(), StorageClass.STANDARD));
         assertThat(choice.nodes()).hasSize(14).doesNotHaveDuplicates();
-        assertThat(choice.nodes().subList(0, 11)).allMatch(n -> n.health().takesShards());
-        assertThat(choice.nodes().subList(11, 14)).noneMatch(n -> n.health().takesShards());
+        assertThat(choice.nodes().subList(0, 11)).allMatch(n -> n.health().acceptsShards());
+        assertThat(choice.nodes().subList(11, 14)).noneMatch(n -> n.health().acceptsShards());
     }
 
     @Test
-    void tooFewMembersAreAnAnswer() {
+    void reportsTooFewMembers() {
         List<NodeInfo> nodes = fourteen(Set.of());
         nodes.removeLast();
         assertThat(Placement.over(map(nodes)).choose(chunk(), StorageClass.STANDARD))
@@ -94,7 +94,7 @@ class PlacementTest {
     }
 
     @Test
-    void theRulesAreKeptAndRacksAreDistinctFirst() {
+    void respectsLimitsAndSpreadsAcrossRacks() {
         for (StorageClass rules : StorageClass.ALL) {
             for (int round = 0; round < 300; round++) {
                 List<NodeInfo> nodes = randomNodes();
@@ -171,7 +171,7 @@ class PlacementTest {
     }
 
     @Test
-    void aMapThatCannotHoldTheClassIsRefused() {
+    void aMapThatCannotHoldTheClassIsRejected() {
         Placement two = Placement.over(map(datacenters(10, 10)));
         assertThat(two.choose(chunk(), StorageClass.GEO))
                 .isEqualTo(new TooFewNodes("GEO needs 3 datacenters, there are 2"));
@@ -182,7 +182,7 @@ class PlacementTest {
     }
 
     @Test
-    void aRegionIsAClusterOfItsOwn() {
+    void placesRegionalClassOnlyWithinItsDatacenters() {
         ClusterMap map = map(datacenters(5, 5, 10, 10));
         StorageClass bound = StorageClass.COMPACT.within(List.of("dc1", "dc0"));
         for (int round = 0; round < 100; round++) {
@@ -193,45 +193,45 @@ class PlacementTest {
             assertThat(all).hasSize(10);
         }
         StorageClass large = StorageClass.STANDARD.within(List.of("dc0", "dc1"));
-        String refusal = "STANDARD@dc0+dc1 needs 14 nodes: the 10 members can hold only 10 shards of a chunk";
-        assertThat(Placement.over(map).choose(chunk(), large)).isEqualTo(new TooFewNodes(refusal));
-        assertThat(Survival.of(map, large).refusal()).isEqualTo(refusal);
-        assertThat(Survival.of(map, bound)).isEqualTo(new Survival(2, 0, 0, 3, 5, ""));
+        String rejection = "STANDARD@dc0+dc1 needs 14 nodes: the 10 members can hold only 10 shards of a chunk";
+        assertThat(Placement.over(map).choose(chunk(), large)).isEqualTo(new TooFewNodes(rejection));
+        assertThat(FaultTolerance.of(map, large).rejectionReason()).isEqualTo(rejection);
+        assertThat(FaultTolerance.of(map, bound)).isEqualTo(new FaultTolerance(2, 0, 0, 3, 5, ""));
     }
 
     @Test
-    void whatAClassSurvivesFollowsFromTheMap() {
-        assertThat(Survival.of(map(fourteen(Set.of())), StorageClass.STANDARD))
-                .isEqualTo(new Survival(4, 2, 1, 2, 4, ""));
-        assertThat(Survival.of(map(datacenters(5, 5, 4)), StorageClass.STANDARD))
+    void computesFaultToleranceFromClusterMap() {
+        assertThat(FaultTolerance.of(map(fourteen(Set.of())), StorageClass.STANDARD))
+                .isEqualTo(new FaultTolerance(4, 2, 1, 2, 4, ""));
+        assertThat(FaultTolerance.of(map(datacenters(5, 5, 4)), StorageClass.STANDARD))
                 .as("5/5/4 does not survive the loss of a datacenter")
-                .isEqualTo(new Survival(4, 1, 0, 3, 5, ""));
-        assertThat(Survival.of(map(datacenters(4, 4, 4)), StorageClass.GEO))
-                .isEqualTo(new Survival(4, 2, 1, 2, 4, ""));
-        assertThat(Survival.of(map(datacenters(10, 10)), StorageClass.GEO).refusal())
+                .isEqualTo(new FaultTolerance(4, 1, 0, 3, 5, ""));
+        assertThat(FaultTolerance.of(map(datacenters(4, 4, 4)), StorageClass.GEO))
+                .isEqualTo(new FaultTolerance(4, 2, 1, 2, 4, ""));
+        assertThat(FaultTolerance.of(map(datacenters(10, 10)), StorageClass.GEO).rejectionReason())
                 .contains("3 datacenters");
-        assertThat(Survival.of(map(datacenters(9)), StorageClass.COMPACT))
-                .isEqualTo(new Survival(2, 0, 0, 3, 6, ""));
-        assertThat(Survival.of(map(datacenters(3, 3, 3, 3, 3, 3)), StorageClass.LOCAL))
-                .isEqualTo(new Survival(3, 1, 1, 2, 3, ""));
-        assertThat(Survival.of(map(datacenters(4, 4, 4, 4)), StorageClass.LOCAL))
+        assertThat(FaultTolerance.of(map(datacenters(9)), StorageClass.COMPACT))
+                .isEqualTo(new FaultTolerance(2, 0, 0, 3, 6, ""));
+        assertThat(FaultTolerance.of(map(datacenters(3, 3, 3, 3, 3, 3)), StorageClass.LOCAL))
+                .isEqualTo(new FaultTolerance(3, 1, 1, 2, 3, ""));
+        assertThat(FaultTolerance.of(map(datacenters(4, 4, 4, 4)), StorageClass.LOCAL))
                 .as("not every pattern of four lost shards is recoverable")
-                .isEqualTo(new Survival(3, 1, 0, 2, 4, ""));
-        assertThat(Survival.of(map(datacenters(5, 5, 5)), StorageClass.LOCAL).refusal())
+                .isEqualTo(new FaultTolerance(3, 1, 0, 2, 4, ""));
+        assertThat(FaultTolerance.of(map(datacenters(5, 5, 5)), StorageClass.LOCAL).rejectionReason())
                 .isEqualTo("LOCAL needs 16 nodes: the 15 members can hold only 15 shards of a chunk");
     }
 
     @Test
-    void noPlacementHasMoreInOnePlaceThanItsClassSays() {
+    void placementsNeverExceedComputedShardLimits() {
         for (int round = 0; round < 200; round++) {
             List<NodeInfo> nodes = randomNodes();
             for (StorageClass rules : StorageClass.ALL) {
-                Survival said = Survival.of(map(nodes), rules);
+                FaultTolerance tolerance = FaultTolerance.of(map(nodes), rules);
                 Chosen choice = chosen(Placement.over(map(nodes)).choose(chunk(), rules));
                 perDatacenter(choice.nodes())
                         .forEach((dc, inside) -> {
                             assertThat(inside.size())
-                                    .isLessThanOrEqualTo(said.datacenterShardsMax());
+                                    .isLessThanOrEqualTo(tolerance.datacenterShardsMax());
                             inside.stream()
                                     .collect(
                                             Collectors.groupingBy(
@@ -240,7 +240,7 @@ class PlacementTest {
                                     .values()
                                     .forEach(count ->
                                             assertThat(count)
-                                                    .isLessThanOrEqualTo(said.rackShardsMax()));
+                                                    .isLessThanOrEqualTo(tolerance.rackShardsMax()));
                         });
             }
         }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cyxcloud.events.object.ObjectCommand;
 import io.cyxcloud.events.object.ObjectCommand.ConfirmTime;
-import io.cyxcloud.events.object.ObjectCommand.NoteTime;
+import io.cyxcloud.events.object.ObjectCommand.IdleTick;
 import io.cyxcloud.events.state.ClockRow;
 import io.cyxcloud.placement.core.object.Given;
 import java.util.List;
@@ -16,7 +16,7 @@ class PartitionClockTest {
     private static final long MONTH = 30 * 24 * HOUR;
     private static final long YEAR = 365 * 24 * HOUR;
     private static final long T0 = 56 * YEAR;
-    private static final ObjectCommand NOTE = new NoteTime(Given.command(1));
+    private static final ObjectCommand NOTE = new IdleTick(Given.command(1));
     private static final PartitionClock START =
             new PartitionClock(0, ClockRow.STEADY).apply(NOTE, T0);
 

@@ -32,7 +32,7 @@ public record BalanceLimits(
     /**
  * Returns whether the skew calls for rebalancing, given whether rebalancing was already active.
  */
-    public boolean isSkewed(boolean before, double skew) {
-        return skew > (before ? skewEnd : skewBegin);
+    public boolean isSkewed(boolean wasSkewed, double skew) {
+        return skew > (wasSkewed ? skewEnd : skewBegin);
     }
 }

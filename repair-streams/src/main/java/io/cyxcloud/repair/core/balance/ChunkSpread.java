@@ -40,14 +40,14 @@ final class ChunkSpread {
  */
     static Optional<ChunkSpread> of(ChunkLocation chunk, RepairCluster cluster) {
         int total = chunk.scheme().totalShards();
-        if (chunk.health().leftCount() < total || !chunk.health().leaving().isEmpty()) {
+        if (chunk.health().availableCount() < total || !chunk.health().draining().isEmpty()) {
             return Optional.empty();
         }
         Map<Integer, List<NodeInfo>> copies = new TreeMap<>();
         for (ShardLocation shard : chunk.shards()) {
             if (shard.acknowledged()) {
                 cluster.node(shard.node())
-                        .filter(node -> node.health().keepsShards())
+                        .filter(node -> node.health().shardsAvailable())
                         .ifPresent(node ->
                                 copies.computeIfAbsent(shard.index(), _ -> new ArrayList<>())
                                         .add(node));
@@ -56,7 +56,7 @@ final class ChunkSpread {
         if (copies.size() < total) {
             return Optional.empty();
         }
-        StorageClass rules = chunk.rules();
+        StorageClass rules = chunk.placementRules();
         boolean hasSpares = copies.values().stream().anyMatch(nodes -> nodes.size() > 1);
         return Optional.of(
                 new ChunkSpread(best(copies), hasSpares, rules, cluster.perDatacenterMax(rules)));
@@ -69,7 +69,7 @@ final class ChunkSpread {
         Map<Integer, NodeInfo> chosen = new TreeMap<>();
         Comparator<NodeInfo> order =
                 Comparator.comparingLong((NodeInfo node) -> count(chosen, o -> isSame(o, node)))
-                        .thenComparingLong(node -> count(chosen, o -> isNear(o, node)));
+                        .thenComparingLong(node -> count(chosen, o -> isSameDatacenter(o, node)));
         copies.entrySet().stream()
                 .sorted(Comparator.comparingInt(shard -> shard.getValue().size()))
                 .forEach(shard ->
@@ -77,11 +77,11 @@ final class ChunkSpread {
         return chosen;
     }
 
-    private static long count(Map<Integer, NodeInfo> chosen, Predicate<NodeInfo> which) {
-        return chosen.values().stream().filter(which).count();
+    private static long count(Map<Integer, NodeInfo> chosen, Predicate<NodeInfo> filter) {
+        return chosen.values().stream().filter(filter).count();
     }
 
-    private static boolean isNear(NodeInfo a, NodeInfo b) {
+    private static boolean isSameDatacenter(NodeInfo a, NodeInfo b) {
         return a.location().datacenter().equals(b.location().datacenter());
     }
 
@@ -113,7 +113,7 @@ final class ChunkSpread {
     /**
  * Returns the shards in datacenters outside the chunk's region.
  */
-    List<Integer> outside() {
+    List<Integer> outsideRegion() {
         return nodes.keySet().stream().filter(index -> !isAllowed(node(index))).toList();
     }
 
@@ -156,7 +156,7 @@ final class ChunkSpread {
     /**
  * Returns whether the shard may move to the target: the node holds no shard of the chunk, and its datacenter is allowed and below its limit.
  */
-    boolean hasRoom(int index, NodeInfo target) {
+    boolean canPlace(int index, NodeInfo target) {
         return isAllowed(target)
                 && nodes.values().stream().noneMatch(node -> isSame(node, target))
                 && othersInDatacenter(index, target) < perDatacenterMax;
@@ -181,7 +181,7 @@ final class ChunkSpread {
         return (int)
                 nodes.entrySet().stream()
                         .filter(other -> other.getKey() != index)
-                        .filter(other -> isNear(other.getValue(), place))
+                        .filter(other -> isSameDatacenter(other.getValue(), place))
                         .count();
     }
 

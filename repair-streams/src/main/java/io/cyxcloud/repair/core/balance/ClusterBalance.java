@@ -16,24 +16,24 @@ import java.util.stream.Stream;
  * The utilization (used bytes over capacity) of the nodes that take part in rebalancing. Only writable nodes take part, except those that are receiving the shards of a node they replace. Immutable.
  */
 public final class ClusterBalance {
-    private record Fill(long usedBytes, long capacityBytes) {
-        double share() {
+    private record Usage(long usedBytes, long capacityBytes) {
+        double utilization() {
             return (double) usedBytes / capacityBytes;
         }
 
-        double shareWith(long bytes) {
+        double utilizationWith(long bytes) {
             return (double) (usedBytes + bytes) / capacityBytes;
         }
     }
 
-    private final Map<NodeId, Fill> fills;
-    private final double clusterShare;
+    private final Map<NodeId, Usage> usages;
+    private final double clusterUtilization;
 
-    private ClusterBalance(Map<NodeId, Fill> fills) {
-        this.fills = fills;
-        long capacityBytes = fills.values().stream().mapToLong(Fill::capacityBytes).sum();
-        long usedBytes = fills.values().stream().mapToLong(Fill::usedBytes).sum();
-        this.clusterShare = capacityBytes == 0 ? 0 : (double) usedBytes / capacityBytes;
+    private ClusterBalance(Map<NodeId, Usage> usages) {
+        this.usages = usages;
+        long capacityBytes = usages.values().stream().mapToLong(Usage::capacityBytes).sum();
+        long usedBytes = usages.values().stream().mapToLong(Usage::usedBytes).sum();
+        this.clusterUtilization = capacityBytes == 0 ? 0 : (double) usedBytes / capacityBytes;
     }
 
     /**
@@ -41,58 +41,58 @@ public final class ClusterBalance {
  * @param usedBytes usage per node; nodes without an entry do not take part
  */
     public static ClusterBalance of(ClusterMap map, Map<NodeId, Long> usedBytes) {
-        Map<NodeId, Fill> fills = new TreeMap<>();
+        Map<NodeId, Usage> usages = new TreeMap<>();
         Set<NodeId> successors =
                 map.nodes().stream()
                         .flatMap(node -> Stream.ofNullable(node.successor()))
                         .collect(Collectors.toSet());
         for (NodeInfo node : map.nodes()) {
             Long used = usedBytes.get(node.id());
-            if (node.health().takesShards()
+            if (node.health().acceptsShards()
                     && !successors.contains(node.id())
                     && node.capacityBytes() > 0
                     && used != null) {
-                fills.put(node.id(), new Fill(Math.max(0, used), node.capacityBytes()));
+                usages.put(node.id(), new Usage(Math.max(0, used), node.capacityBytes()));
             }
         }
-        return new ClusterBalance(fills);
+        return new ClusterBalance(usages);
     }
 
     /**
  * Returns the balance after a move between two participating nodes.
  */
-    public ClusterBalance with(NodeId from, NodeId to, long bytes) {
-        Map<NodeId, Fill> moved = new TreeMap<>(fills);
+    public ClusterBalance withMove(NodeId from, NodeId to, long bytes) {
+        Map<NodeId, Usage> moved = new TreeMap<>(usages);
         Map<NodeId, Long> changes = new HashMap<>(Map.of(from, -bytes, to, bytes));
-        moved.replaceAll((node, fill) ->
-                new Fill(
-                        Math.max(0, fill.usedBytes() + changes.getOrDefault(node, 0L)),
-                        fill.capacityBytes()));
+        moved.replaceAll((node, usage) ->
+                new Usage(
+                        Math.max(0, usage.usedBytes() + changes.getOrDefault(node, 0L)),
+                        usage.capacityBytes()));
         return new ClusterBalance(moved);
     }
 
     /**
  * Returns the combined utilization of all participating nodes, 0 to 1.
  */
-    public double clusterShare() {
-        return clusterShare;
+    public double clusterUtilization() {
+        return clusterUtilization;
     }
 
     /**
  * Returns the utilization of each participating node, ordered by id.
  */
-    public Map<NodeId, Double> shares() {
-        Map<NodeId, Double> shares = new TreeMap<>();
-        fills.forEach((node, fill) -> shares.put(node, fill.share()));
-        return shares;
+    public Map<NodeId, Double> utilizations() {
+        Map<NodeId, Double> utilizations = new TreeMap<>();
+        usages.forEach((node, usage) -> utilizations.put(node, usage.utilization()));
+        return utilizations;
     }
 
     /**
  * Returns the largest deviation of a node's utilization from the cluster's, or 0 without nodes.
  */
     public double skew() {
-        return fills.values().stream()
-                .mapToDouble(fill -> Math.abs(fill.share() - clusterShare))
+        return usages.values().stream()
+                .mapToDouble(usage -> Math.abs(usage.utilization() - clusterUtilization))
                 .max()
                 .orElse(0);
     }
@@ -100,40 +100,40 @@ public final class ClusterBalance {
     /**
  * Returns the nodes whose utilization exceeds the lowest by more than {@code difference}, fullest first.
  */
-    public List<NodeId> givers(double difference) {
-        double least = fills.values().stream().mapToDouble(Fill::share).min().orElse(0);
-        return fills.keySet().stream()
-                .filter(node -> share(node) - least > difference)
+    public List<NodeId> sources(double difference) {
+        double least = usages.values().stream().mapToDouble(Usage::utilization).min().orElse(0);
+        return usages.keySet().stream()
+                .filter(node -> utilization(node) - least > difference)
                 .sorted(
-                        Comparator.comparingDouble((NodeId node) -> -share(node))
+                        Comparator.comparingDouble((NodeId node) -> -utilization(node))
                                 .thenComparing(Comparator.naturalOrder()))
                 .toList();
     }
 
-    boolean takesPart(NodeId node) {
-        return fills.containsKey(node);
+    boolean participates(NodeId node) {
+        return usages.containsKey(node);
     }
 
     /**
  * Returns the utilization of a participating node.
  */
-    double share(NodeId node) {
-        return fill(node).share();
+    double utilization(NodeId node) {
+        return usageOf(node).utilization();
     }
 
     /**
  * Returns whether the source is fuller than the target by more than {@code difference}, and is no emptier after the move. Such a move is never worth reversing.
  */
-    boolean evens(NodeId from, NodeId to, long bytes, double difference) {
-        return share(from) - share(to) > difference
-                && fill(from).shareWith(-bytes) >= fill(to).shareWith(bytes);
+    boolean improvesBalance(NodeId from, NodeId to, long bytes, double difference) {
+        return utilization(from) - utilization(to) > difference
+                && usageOf(from).utilizationWith(-bytes) >= usageOf(to).utilizationWith(bytes);
     }
 
-    private Fill fill(NodeId node) {
-        Fill fill = fills.get(node);
-        if (fill == null) {
+    private Usage usageOf(NodeId node) {
+        Usage usage = usages.get(node);
+        if (usage == null) {
             throw new IllegalArgumentException(node + " does not take part in rebalancing");
         }
-        return fill;
+        return usage;
     }
 }

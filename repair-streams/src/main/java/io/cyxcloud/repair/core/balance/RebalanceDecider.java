@@ -7,7 +7,7 @@ import io.cyxcloud.repair.core.RepairCluster;
 import io.cyxcloud.repair.core.balance.RebalanceDecision.Move;
 import io.cyxcloud.repair.core.balance.RebalanceDecision.Reason;
 import io.cyxcloud.repair.core.balance.RebalanceDecision.Stay;
-import io.cyxcloud.repair.core.balance.RebalanceDecision.Why;
+import io.cyxcloud.repair.core.balance.RebalanceDecision.StayReason;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -30,34 +30,34 @@ public final class RebalanceDecider {
             ChunkLocation chunk,
             RepairCluster cluster,
             ClusterBalance balance,
-            MoveAllowance allowance,
+            MoveRateLimiter rateLimiter,
             BalanceLimits limits,
             boolean isSkewed) {
         if (cluster.isRebalancePaused()) {
-            return new Stay(Why.PAUSED);
+            return new Stay(StayReason.PAUSED);
         }
         Optional<ChunkSpread> found = ChunkSpread.of(chunk, cluster);
         if (found.isEmpty()) {
-            return new Stay(Why.NOT_WHOLE);
+            return new Stay(StayReason.UNSETTLED);
         }
         ChunkSpread spread = found.get();
-        Search search = new Search(spread, cluster, balance, allowance, chunk.shardSizeBytes());
-        List<Integer> outside = spread.outside();
+        Search search = new Search(spread, cluster, balance, rateLimiter, chunk.shardSizeBytes());
+        List<Integer> outside = spread.outsideRegion();
         if (!outside.isEmpty()) {
-            return search.mend(outside, Reason.OUTSIDE_REGION);
+            return search.fixViolation(outside, Reason.OUTSIDE_REGION);
         }
         List<Integer> shared = spread.onSharedNodes();
         if (!shared.isEmpty()) {
-            return search.mend(shared, Reason.SHARED_NODE);
+            return search.fixViolation(shared, Reason.SHARED_NODE);
         }
         List<Integer> crowded = spread.inCrowdedDatacenters();
         if (!crowded.isEmpty()) {
-            return search.mend(crowded, Reason.CROWDED_DATACENTER);
+            return search.fixViolation(crowded, Reason.CROWDED_DATACENTER);
         }
         if (spread.hasSpares()) { // a move may be in progress
-            return new Stay(Why.NOT_WHOLE);
+            return new Stay(StayReason.UNSETTLED);
         }
-        return isSkewed ? search.even(limits.skewEnd()) : new Stay(Why.IN_PLACE);
+        return isSkewed ? search.reduceSkew(limits.skewEnd()) : new Stay(StayReason.IN_PLACE);
     }
 
     /**
@@ -67,13 +67,13 @@ public final class RebalanceDecider {
             ChunkSpread spread,
             RepairCluster cluster,
             ClusterBalance balance,
-            MoveAllowance allowance,
+            MoveRateLimiter rateLimiter,
             long shardBytes) {
-        RebalanceDecision mend(List<Integer> indexes, Reason reason) {
+        RebalanceDecision fixViolation(List<Integer> indexes, Reason reason) {
             List<Integer> movable =
                     indexes.stream()
-                            .filter(index -> spread.node(index).health().answers())
-                            .filter(index -> !spread.node(index).isLeaving())
+                            .filter(index -> spread.node(index).health().isResponsive())
+                            .filter(index -> !spread.node(index).isDraining())
                             .toList();
             return first(
                     movable,
@@ -86,25 +86,25 @@ public final class RebalanceDecider {
                                             node -> spread.othersInRack(index, node))));
         }
 
-        RebalanceDecision even(double difference) {
+        RebalanceDecision reduceSkew(double difference) {
             List<Integer> fullestFirst =
                     spread.indexes().stream()
-                            .filter(index -> balance.takesPart(spread.node(index).id()))
+                            .filter(index -> balance.participates(spread.node(index).id()))
                             .sorted(
                                     Comparator.comparingDouble((Integer index) ->
-                                            -balance.share(spread.node(index).id())))
+                                            -balance.utilization(spread.node(index).id())))
                             .toList();
-            return first(fullestFirst, Reason.SKEW, index -> better(index, difference));
+            return first(fullestFirst, Reason.SKEW, index -> emptierTarget(index, difference));
         }
 
-        private Optional<NodeInfo> better(int index, double difference) {
+        private Optional<NodeInfo> emptierTarget(int index, double difference) {
             NodeId from = spread.node(index).id();
             return target(
                     index,
                     node ->
-                            balance.evens(from, node.id(), shardBytes, difference)
+                            balance.improvesBalance(from, node.id(), shardBytes, difference)
                                     && !spread.crowdsRack(index, node),
-                    Comparator.comparingDouble(node -> balance.share(node.id())));
+                    Comparator.comparingDouble(node -> balance.utilization(node.id())));
         }
 
         private interface Targets {
@@ -117,11 +117,11 @@ public final class RebalanceDecider {
                 NodeInfo from = spread.node(index);
                 Optional<NodeInfo> to = targets.of(index);
                 isAnyMove |= to.isPresent();
-                if (to.isPresent() && allowance.has(from, to.get())) {
+                if (to.isPresent() && rateLimiter.permits(from, to.get())) {
                     return new Move(index, from.id(), to.get().id(), reason);
                 }
             }
-            return new Stay(isAnyMove ? Why.BUDGET : Why.NO_TARGET);
+            return new Stay(isAnyMove ? StayReason.BUDGET : StayReason.NO_TARGET);
         }
 
         /**
@@ -129,15 +129,15 @@ public final class RebalanceDecider {
  */
         private Optional<NodeInfo> target(
                 int index, Predicate<NodeInfo> good, Comparator<NodeInfo> order) {
-            return cluster.takers()
-                    .filter(node -> balance.takesPart(node.id()))
-                    .filter(node -> spread.hasRoom(index, node))
+            return cluster.writableNodes()
+                    .filter(node -> balance.participates(node.id()))
+                    .filter(node -> spread.canPlace(index, node))
                     .filter(good)
                     .min(
                             Comparator.comparing((NodeInfo node) ->
-                                            !allowance.has(spread.node(index), node))
+                                            !rateLimiter.permits(spread.node(index), node))
                                     .thenComparing(order)
-                                    .thenComparingDouble(node -> balance.share(node.id()))
+                                    .thenComparingDouble(node -> balance.utilization(node.id()))
                                     .thenComparing(NodeInfo::id));
         }
     }

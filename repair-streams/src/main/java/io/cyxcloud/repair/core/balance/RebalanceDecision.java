@@ -14,7 +14,7 @@ public sealed interface RebalanceDecision {
     /**
  * Move nothing for now.
  */
-    record Stay(Why why) implements RebalanceDecision {}
+    record Stay(StayReason reason) implements RebalanceDecision {}
 
     /**
  * The reason for a move.
@@ -52,7 +52,7 @@ public sealed interface RebalanceDecision {
     /**
  * The reason why nothing is moved.
  */
-    enum Why {
+    enum StayReason {
         /**
  * An operator paused rebalancing.
  */
@@ -60,7 +60,7 @@ public sealed interface RebalanceDecision {
         /**
  * A shard is missing, moving or duplicated. Repair or garbage collection handles that first.
  */
-        NOT_WHOLE,
+        UNSETTLED,
         /**
  * The chunk satisfies its placement rules and no move is needed.
  */

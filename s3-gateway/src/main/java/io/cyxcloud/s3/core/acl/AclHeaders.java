@@ -1,6 +1,6 @@
 package io.cyxcloud.s3.core.acl;
 
-import io.cyxcloud.events.object.AccessList;
+import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.events.object.Grant;
 import io.cyxcloud.events.object.Permission;
 import io.cyxcloud.s3.core.Headers;
@@ -52,7 +52,7 @@ public final class AclHeaders {
     /**
  * Returns whether x-amz-acl is {@code bucket-owner-full-control}.
  */
-    public static boolean giveToBucketOwner(Headers headers) {
+    public static boolean grantBucketOwnerFullControl(Headers headers) {
         return CannedAcl.BUCKET_OWNER_FULL_CONTROL.equals(headers.first(CANNED));
     }
 
@@ -63,10 +63,10 @@ public final class AclHeaders {
  */
     public static void requireNone(Headers headers, boolean byOwner) {
         boolean granted = GRANTS.keySet().stream().anyMatch(headers::has);
-        boolean owners =
-                giveToBucketOwner(headers)
+        boolean ownerOnly =
+                grantBucketOwnerFullControl(headers)
                         || (byOwner && CannedAcl.PRIVATE.equals(headers.first(CANNED)));
-        if (granted || (headers.has(CANNED) && !owners)) {
+        if (granted || (headers.has(CANNED) && !ownerOnly)) {
             throw S3Error.ACCESS_CONTROL_LIST_NOT_SUPPORTED.failure();
         }
     }
@@ -77,30 +77,30 @@ public final class AclHeaders {
  * @param bucketOwner the bucket's owner; equals {@code owner} for a bucket ACL
  * @throws io.cyxcloud.s3.core.S3Exception InvalidRequest, InvalidArgument, NotImplemented, UnresolvableGrantByEmailAddress
  */
-    public static @Nullable AccessList list(Headers headers, String owner, String bucketOwner) {
+    public static @Nullable Acl acl(Headers headers, String owner, String bucketOwner) {
         String canned = headers.first(CANNED);
         List<Grant> granted = new ArrayList<>();
         GRANTS.forEach((header, permission) ->
                 headers.all(header).forEach(value -> addAll(granted, value, permission, owner)));
         if (canned == null) {
-            return granted.isEmpty() ? null : list(owner, granted);
+            return granted.isEmpty() ? null : acl(owner, granted);
         }
         if (!granted.isEmpty()) {
             throw S3Error.INVALID_REQUEST.failure(
                     "Specifying both Canned ACLs and Header Grants is not allowed");
         }
-        return list(owner, CannedAcl.grants(canned, owner, bucketOwner));
+        return acl(owner, CannedAcl.grants(canned, owner, bucketOwner));
     }
 
     /**
  * Builds an ACL, enforcing the limit on the number of grants.
  */
-    static AccessList list(String owner, List<Grant> grants) {
-        if (grants.size() > AccessList.GRANTS_MAX) {
+    static Acl acl(String owner, List<Grant> grants) {
+        if (grants.size() > Acl.GRANTS_MAX) {
             throw S3Error.INVALID_REQUEST.failure(
-                    "An access control list has at most " + AccessList.GRANTS_MAX + " grants");
+                    "An access control list has at most " + Acl.GRANTS_MAX + " grants");
         }
-        return new AccessList(owner, grants);
+        return new Acl(owner, grants);
     }
 
     /**
@@ -121,7 +121,7 @@ public final class AclHeaders {
     private static String grantee(String kind, String value, String owner) {
         return switch (kind) {
             case "id" -> Grantees.ofId(value, owner);
-            case "uri" -> Grantees.ofAddress(value);
+            case "uri" -> Grantees.ofUri(value);
             case "emailAddress" -> throw S3Error.UNRESOLVABLE_GRANT_BY_EMAIL_ADDRESS.failure();
             default ->
                     throw S3Error.INVALID_ARGUMENT

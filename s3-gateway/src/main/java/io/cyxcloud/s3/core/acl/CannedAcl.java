@@ -26,12 +26,12 @@ final class CannedAcl {
         grants.add(new Grant(owner, Permission.FULL_CONTROL));
         switch (name) {
             case PRIVATE -> {}
-            case "public-read" -> grants.add(new Grant(Grant.EVERYBODY, Permission.READ));
+            case "public-read" -> grants.add(new Grant(Grant.ALL_USERS, Permission.READ));
             case "public-read-write" -> {
-                grants.add(new Grant(Grant.EVERYBODY, Permission.READ));
-                grants.add(new Grant(Grant.EVERYBODY, Permission.WRITE));
+                grants.add(new Grant(Grant.ALL_USERS, Permission.READ));
+                grants.add(new Grant(Grant.ALL_USERS, Permission.WRITE));
             }
-            case "authenticated-read" -> grants.add(new Grant(Grant.USERS, Permission.READ));
+            case "authenticated-read" -> grants.add(new Grant(Grant.AUTHENTICATED_USERS, Permission.READ));
             case "bucket-owner-read" -> addOther(grants, owner, bucketOwner, Permission.READ);
             case BUCKET_OWNER_FULL_CONTROL ->
                     addOther(grants, owner, bucketOwner, Permission.FULL_CONTROL);

@@ -33,23 +33,23 @@ final class Grantees {
  * Returns the group with this URI.
  * @throws io.cyxcloud.s3.core.S3Exception InvalidArgument
  */
-    static String ofAddress(String address) {
-        return switch (address) {
-            case GROUPS + Grant.EVERYBODY -> Grant.EVERYBODY;
-            case GROUPS + Grant.USERS -> Grant.USERS;
+    static String ofUri(String uri) {
+        return switch (uri) {
+            case GROUPS + Grant.ALL_USERS -> Grant.ALL_USERS;
+            case GROUPS + Grant.AUTHENTICATED_USERS -> Grant.AUTHENTICATED_USERS;
             case LOG_DELIVERY -> Grant.LOG_DELIVERY;
             default ->
                     throw S3Error.INVALID_ARGUMENT
                             .failure("Invalid group uri")
                             .with("ArgumentName", "Group/URI")
-                            .with("ArgumentValue", address);
+                            .with("ArgumentValue", uri);
         };
     }
 
     /**
  * Returns the URI of a group.
  */
-    static String address(String group) {
+    static String uri(String group) {
         return group.equals(Grant.LOG_DELIVERY) ? LOG_DELIVERY : GROUPS + group;
     }
 }

@@ -31,7 +31,7 @@ public enum Ownership {
         this.wireName = wireName;
     }
 
-    public boolean listsCount() {
+    public boolean aclsEnabled() {
         return this != BUCKET_OWNER_ENFORCED;
     }
 

@@ -115,10 +115,10 @@ public final class PostFields {
  * Returns the headers of the equivalent PutObject request, including the POST request's Host, Referer, User-Agent and Origin.
  * @throws io.cyxcloud.s3.core.S3Exception InvalidArgument if a field is not a valid header, or any error from {@link Tagging#parse}
  */
-    public Headers headers(Headers ofRequest) {
+    public Headers headers(Headers requestHeaders) {
         Map<String, String> headers = new TreeMap<>();
         for (String name : new String[] {"host", "referer", "user-agent", "origin"}) {
-            String value = ofRequest.first(name);
+            String value = requestHeaders.first(name);
             if (value != null) {
                 headers.put(name, value);
             }

@@ -50,7 +50,7 @@ public record PostPolicy(long expiresMs, List<Condition> conditions, SizeRange s
  * @param prefix true for a prefix match, false for an exact match
  */
     public record Condition(String field, boolean prefix, String value) {
-        boolean holds(@Nullable String actual) {
+        boolean matches(@Nullable String actual) {
             return prefix ? (actual == null ? "" : actual).startsWith(value) : value.equals(actual);
         }
 
@@ -63,13 +63,13 @@ public record PostPolicy(long expiresMs, List<Condition> conditions, SizeRange s
     /**
  * Fields that need no condition: the policy, its signature and the file.
  */
-    private static final Set<String> UNCONDITIONAL =
+    private static final Set<String> EXEMPT_FIELDS =
             Set.of("policy", "x-amz-signature", "signature", "awsaccesskeyid", "file");
 
     /**
  * Prefixes of fields that need no condition: ignored fields, and checksums, which can only cause a corrupt file to be rejected.
  */
-    private static final List<String> UNCONDITIONAL_PREFIXES =
+    private static final List<String> EXEMPT_PREFIXES =
             List.of("x-ignore-", "x-amz-checksum-");
 
     private static final JsonMapper JSON =
@@ -109,31 +109,31 @@ public record PostPolicy(long expiresMs, List<Condition> conditions, SizeRange s
  */
     public void check(PostFields fields, String bucket, long nowMs) {
         if (nowMs > expiresMs) {
-            throw refused("Policy expired.");
+            throw accessDenied("Policy expired.");
         }
         Map<String, String> actual = new TreeMap<>(fields.all());
         actual.put("bucket", bucket);
-        Set<String> covered = new HashSet<>(UNCONDITIONAL);
+        Set<String> covered = new HashSet<>(EXEMPT_FIELDS);
         for (Condition condition : conditions) {
-            if (!condition.holds(actual.get(condition.field()))) {
-                throw refused("Policy Condition failed: " + condition.text());
+            if (!condition.matches(actual.get(condition.field()))) {
+                throw accessDenied("Policy Condition failed: " + condition.text());
             }
             covered.add(condition.field());
         }
         for (String name : actual.keySet()) {
             if (!covered.contains(name)
-                    && UNCONDITIONAL_PREFIXES.stream().noneMatch(name::startsWith)) {
-                throw refused("Extra input fields: " + name);
+                    && EXEMPT_PREFIXES.stream().noneMatch(name::startsWith)) {
+                throw accessDenied("Extra input fields: " + name);
             }
         }
     }
 
-    private static S3Exception refused(String why) {
-        return S3Error.ACCESS_DENIED.failure("Invalid according to Policy: " + why);
+    private static S3Exception accessDenied(String reason) {
+        return S3Error.ACCESS_DENIED.failure("Invalid according to Policy: " + reason);
     }
 
-    private static S3Exception invalid(String why) {
-        return S3Error.INVALID_POLICY_DOCUMENT.failure("Invalid Policy: " + why);
+    private static S3Exception invalid(String reason) {
+        return S3Error.INVALID_POLICY_DOCUMENT.failure("Invalid Policy: " + reason);
     }
 
     private static final class Reader {

@@ -31,10 +31,10 @@ public record PostSignature(Regions regions) {
         if (fields.has("x-amz-algorithm")
                 || fields.has("x-amz-signature")
                 || fields.has("x-amz-credential")) {
-            return ofVersion4(fields, credentials, nowMs);
+            return authenticateV4(fields, credentials, nowMs);
         }
         if (fields.has("awsaccesskeyid") || fields.has("signature")) {
-            return ofVersion2(fields, credentials, nowMs);
+            return authenticateV2(fields, credentials, nowMs);
         }
         if (fields.has(POLICY)) {
             fields.required("x-amz-signature"); // a policy without a signature is rejected
@@ -42,7 +42,7 @@ public record PostSignature(Regions regions) {
         return new Authentication.Anonymous(new PayloadMode.Unsigned());
     }
 
-    private Authentication ofVersion4(PostFields fields, Credentials credentials, long nowMs) {
+    private Authentication authenticateV4(PostFields fields, Credentials credentials, long nowMs) {
         if (!SigV4.ALGORITHM.equals(fields.required("x-amz-algorithm"))) {
             throw invalid("x-amz-algorithm", "It must be " + SigV4.ALGORITHM);
         }
@@ -67,20 +67,20 @@ public record PostSignature(Regions regions) {
         String accessKey = String.join("/", Arrays.copyOf(parts, parts.length - 4));
         Credential credential = credentials.require(accessKey, fields.first(TOKEN), nowMs);
         String expected = scope.key(credential.secretKey()).sign(fields.required(POLICY));
-        return signed(credential, expected, fields.required("x-amz-signature"));
+        return verifySignature(credential, expected, fields.required("x-amz-signature"));
     }
 
-    private static Authentication ofVersion2(
+    private static Authentication authenticateV2(
             PostFields fields, Credentials credentials, long nowMs) {
         Credential credential =
                 credentials.require(fields.required("awsaccesskeyid"), fields.first(TOKEN), nowMs);
         byte[] mac = Hashes.hmacSha1(credential.secretKey(), fields.required(POLICY));
-        return signed(
+        return verifySignature(
                 credential, Base64.getEncoder().encodeToString(mac), fields.required("signature"));
     }
 
-    private static Authentication signed(Credential credential, String expected, String actual) {
-        if (!Hashes.sameText(expected, actual)) {
+    private static Authentication verifySignature(Credential credential, String expected, String actual) {
+        if (!Hashes.constantTimeEquals(expected, actual)) {
             throw S3Error.SIGNATURE_DOES_NOT_MATCH
                     .failure()
                     .with("AWSAccessKeyId", credential.accessKey())
@@ -89,7 +89,7 @@ public record PostSignature(Regions regions) {
         return new Authentication.SignedForm(credential);
     }
 
-    private static S3Exception invalid(String field, String why) {
-        return S3Error.INVALID_ARGUMENT.failure(field + ": " + why).with("ArgumentName", field);
+    private static S3Exception invalid(String field, String reason) {
+        return S3Error.INVALID_ARGUMENT.failure(field + ": " + reason).with("ArgumentName", field);
     }
 }

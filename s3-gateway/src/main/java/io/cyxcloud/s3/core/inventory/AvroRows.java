@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Converts inventory entries to Avro records. The columns match the CSV format; empty values become null.
  */
 public final class AvroRows {
-    private static final Set<String> NUMBERS = Set.of("Size");
-    private static final Set<String> TRUTHS =
+    private static final Set<String> LONG_COLUMNS = Set.of("Size");
+    private static final Set<String> BOOLEAN_COLUMNS =
             Set.of("IsLatest", "IsDeleteMarker", "IsMultipartUploaded");
 
     private final Inventory inventory;
@@ -25,9 +25,9 @@ public final class AvroRows {
                 SchemaBuilder.record("Row").namespace("io.cyxcloud.inventory").fields();
         for (String column : inventory.columns()) {
             fields =
-                    NUMBERS.contains(column)
+                    LONG_COLUMNS.contains(column)
                             ? fields.optionalLong(column)
-                            : TRUTHS.contains(column)
+                            : BOOLEAN_COLUMNS.contains(column)
                                     ? fields.optionalBoolean(column)
                                     : fields.optionalString(column);
         }
@@ -51,9 +51,9 @@ public final class AvroRows {
         if (value.isEmpty()) {
             return null;
         }
-        if (NUMBERS.contains(column)) {
+        if (LONG_COLUMNS.contains(column)) {
             return Long.valueOf(value);
         }
-        return TRUTHS.contains(column) ? Boolean.valueOf(value) : value;
+        return BOOLEAN_COLUMNS.contains(column) ? Boolean.valueOf(value) : value;
     }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The inventory configurations of a bucket, by id.
  */
-public record BucketInventories(SortedMap<String, Kept> byId) {
+public record BucketInventories(SortedMap<String, StoredConfiguration> byId) {
     /**
  * S3 allows 1,000 and lists 100 per page.
  */
@@ -26,23 +26,23 @@ public record BucketInventories(SortedMap<String, Kept> byId) {
  * A configuration with the time at which it was stored.
  * @param sinceMs the time of the PUT in Unix ms, which is also the first report's snapshot time
  */
-    public record Kept(InventoryConfiguration configuration, long sinceMs) {
+    public record StoredConfiguration(InventoryConfiguration configuration, long sinceMs) {
         /**
  * Returns the snapshot time of the latest report that is due, in Unix ms.
  */
         public long dueMs(long nowMs) {
-            return Math.max(sinceMs, configuration.frequency().lastMs(nowMs));
+            return Math.max(sinceMs, configuration.frequency().latestDueMs(nowMs));
         }
     }
 
     public BucketInventories with(InventoryConfiguration configuration, long nowMs) {
-        SortedMap<String, Kept> all = new TreeMap<>(byId);
-        all.put(configuration.id(), new Kept(configuration, nowMs));
+        SortedMap<String, StoredConfiguration> all = new TreeMap<>(byId);
+        all.put(configuration.id(), new StoredConfiguration(configuration, nowMs));
         return new BucketInventories(all);
     }
 
     public BucketInventories without(String id) {
-        SortedMap<String, Kept> all = new TreeMap<>(byId);
+        SortedMap<String, StoredConfiguration> all = new TreeMap<>(byId);
         all.remove(id);
         return new BucketInventories(all);
     }
@@ -50,35 +50,35 @@ public record BucketInventories(SortedMap<String, Kept> byId) {
     /**
  * Encodes the configurations as a bucket setting, or returns null if there are none.
  */
-    public @Nullable Bytes kept() {
+    public @Nullable Bytes encode() {
         if (byId.isEmpty()) {
             return null;
         }
         XmlWriter xml = XmlWriter.document(ROOT);
-        for (Kept kept : byId.values()) {
-            xml.open("Kept").text("SinceMs", kept.sinceMs());
-            kept.configuration().write(xml);
+        for (StoredConfiguration stored : byId.values()) {
+            xml.open("Kept").text("SinceMs", stored.sinceMs());
+            stored.configuration().write(xml);
             xml.close();
         }
         return Bytes.copyOf(xml.finish().getBytes(StandardCharsets.UTF_8));
     }
 
     /**
- * Decodes the output of {@link #kept}. Null means no configurations.
+ * Decodes the output of {@link #encode}. Null means no configurations.
  */
-    public static BucketInventories read(@Nullable Bytes kept) {
-        if (kept == null) {
+    public static BucketInventories decode(@Nullable Bytes stored) {
+        if (stored == null) {
             return NONE;
         }
-        SortedMap<String, Kept> all = new TreeMap<>();
-        for (XmlElement one : XmlElement.parse(kept.toArray(), ROOT).children()) {
-            XmlElement document = one.child(InventoryConfiguration.ROOT);
-            String sinceMs = one.childText("SinceMs");
+        SortedMap<String, StoredConfiguration> all = new TreeMap<>();
+        for (XmlElement element : XmlElement.parse(stored.toArray(), ROOT).children()) {
+            XmlElement document = element.child(InventoryConfiguration.ROOT);
+            String sinceMs = element.childText("SinceMs");
             if (document == null || sinceMs == null) {
-                throw new IllegalStateException("malformed stored inventory configuration: " + one);
+                throw new IllegalStateException("malformed stored inventory configuration: " + element);
             }
             InventoryConfiguration configuration = InventoryConfiguration.of(document);
-            all.put(configuration.id(), new Kept(configuration, Long.parseLong(sinceMs)));
+            all.put(configuration.id(), new StoredConfiguration(configuration, Long.parseLong(sinceMs)));
         }
         return new BucketInventories(all);
     }
@@ -86,9 +86,9 @@ public record BucketInventories(SortedMap<String, Kept> byId) {
     /**
  * Returns the ListBucketInventoryConfigurations response as a single page.
  */
-    public String list() {
+    public String toListXml() {
         XmlWriter xml = XmlWriter.document("ListInventoryConfigurationsResult");
-        for (Map.Entry<String, Kept> entry : byId.entrySet()) {
+        for (Map.Entry<String, StoredConfiguration> entry : byId.entrySet()) {
             entry.getValue().configuration().write(xml);
         }
         return xml.text("IsTruncated", false).finish();

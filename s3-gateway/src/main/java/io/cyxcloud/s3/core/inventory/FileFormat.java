@@ -14,12 +14,12 @@ public enum FileFormat {
     AVRO("Avro", ".avro", "application/avro");
 
     private final String text;
-    private final String ending;
+    private final String extension;
     private final String contentType;
 
-    FileFormat(String text, String ending, String contentType) {
+    FileFormat(String text, String extension, String contentType) {
         this.text = text;
-        this.ending = ending;
+        this.extension = extension;
         this.contentType = contentType;
     }
 
@@ -40,8 +40,8 @@ public enum FileFormat {
         return text;
     }
 
-    String ending() {
-        return ending;
+    String extension() {
+        return extension;
     }
 
     public String contentType() {

@@ -14,12 +14,12 @@ enum Frequency {
 
     private final String text;
     private final long firstMs;
-    private final long everyMs;
+    private final long periodMs;
 
     Frequency(String text, int firstDay, int days) {
         this.text = text;
         this.firstMs = firstDay * DAY_MS;
-        this.everyMs = days * DAY_MS;
+        this.periodMs = days * DAY_MS;
     }
 
     String text() {
@@ -29,7 +29,7 @@ enum Frequency {
     /**
  * Returns the latest midnight (UTC) at which a report was due. Times are in Unix ms.
  */
-    long lastMs(long nowMs) {
-        return nowMs - Math.floorMod(nowMs - firstMs, everyMs);
+    long latestDueMs(long nowMs) {
+        return nowMs - Math.floorMod(nowMs - firstMs, periodMs);
     }
 }

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  */
 public record Inventory(
         String bucket, String owner, InventoryConfiguration configuration, long atMs) {
-    private static final DateTimeFormatter FOLDER =
+    private static final DateTimeFormatter TIMESTAMP_FORMAT =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH-mm'Z'", Locale.ROOT);
     private static final String FORMAT_VERSION = "2016-11-30";
 
@@ -30,29 +30,29 @@ public record Inventory(
  */
     public record DataFile(String key, long sizeBytes, String md5) {}
 
-    public String dataKey(String unique) {
-        return folder() + "data/" + unique + configuration.format().ending();
+    public String dataKey(String uniqueName) {
+        return keyPrefix() + "data/" + uniqueName + configuration.format().extension();
     }
 
     /**
  * Returns the key of the manifest. It is written last and marks the report as complete.
  */
     public String manifestKey() {
-        return folder() + moment() + "/manifest.json";
+        return keyPrefix() + timestamp() + "/manifest.json";
     }
 
     /**
  * Returns the key of the object that holds the manifest's MD5 in hex.
  */
     public String checksumKey() {
-        return folder() + moment() + "/manifest.checksum";
+        return keyPrefix() + timestamp() + "/manifest.checksum";
     }
 
-    private String moment() {
-        return FOLDER.format(Instant.ofEpochMilli(atMs).atOffset(ZoneOffset.UTC));
+    private String timestamp() {
+        return TIMESTAMP_FORMAT.format(Instant.ofEpochMilli(atMs).atOffset(ZoneOffset.UTC));
     }
 
-    private String folder() {
+    private String keyPrefix() {
         String prefix = configuration.targetPrefix() == null ? "" : configuration.targetPrefix();
         String parent = prefix.isEmpty() || prefix.endsWith("/") ? prefix : prefix + "/";
         return parent + bucket + "/" + configuration.id() + "/";
@@ -61,7 +61,7 @@ public record Inventory(
     /**
  * Returns the CSV row of an entry, including the line terminator.
  */
-    public String line(InventoryEntry entry) {
+    public String csvLine(InventoryEntry entry) {
         List<String> values = values(entry);
         values.set(1, UriCodec.encodePath(entry.key()));
         return values.stream()

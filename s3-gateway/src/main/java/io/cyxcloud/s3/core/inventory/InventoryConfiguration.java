@@ -1,6 +1,6 @@
 package io.cyxcloud.s3.core.inventory;
 
-import io.cyxcloud.s3.core.Elements;
+import io.cyxcloud.s3.core.XmlChildren;
 import io.cyxcloud.s3.core.S3Error;
 import io.cyxcloud.s3.core.XmlElement;
 import io.cyxcloud.s3.core.XmlWriter;
@@ -48,7 +48,7 @@ public record InventoryConfiguration(
     }
 
     static InventoryConfiguration of(XmlElement root) {
-        Elements.requireOnly(
+        XmlChildren.requireOnly(
                 root,
                 Set.of(
                         "Destination",
@@ -59,28 +59,28 @@ public record InventoryConfiguration(
                         "OptionalFields",
                         "Schedule"));
         XmlElement target =
-                Elements.required(Elements.required(root, "Destination"), "S3BucketDestination");
-        Elements.requireOnly(
+                XmlChildren.required(XmlChildren.required(root, "Destination"), "S3BucketDestination");
+        XmlChildren.requireOnly(
                 target, Set.of("AccountId", "Bucket", "Encryption", "Format", "Prefix"));
         XmlElement filter = root.child("Filter");
         return new InventoryConfiguration(
                 id(text(root, "Id")),
-                one(text(root, "IsEnabled"), "true", "false"),
+                parseChoice(text(root, "IsEnabled"), "true", "false"),
                 target.childText("AccountId"),
                 bucket(target),
                 FileFormat.parse(text(target, "Format")),
                 target.childText("Prefix"),
                 isEncrypted(target.child("Encryption")),
                 filter == null ? null : text(filter, "Prefix"),
-                one(text(root, "IncludedObjectVersions"), "All", "Current"),
+                parseChoice(text(root, "IncludedObjectVersions"), "All", "Current"),
                 fields(root.child("OptionalFields")),
-                one(text(Elements.required(root, "Schedule"), "Frequency"), "Daily", "Weekly")
+                parseChoice(text(XmlChildren.required(root, "Schedule"), "Frequency"), "Daily", "Weekly")
                         ? Frequency.DAILY
                         : Frequency.WEEKLY);
     }
 
     private static String text(XmlElement parent, String name) {
-        return Elements.required(parent, name).text().strip();
+        return XmlChildren.required(parent, name).text().strip();
     }
 
     private static String id(String text) {
@@ -93,7 +93,7 @@ public record InventoryConfiguration(
     /**
  * Returns true for {@code first} and false for {@code second}. Any other text is malformed.
  */
-    private static boolean one(String text, String first, String second) {
+    private static boolean parseChoice(String text, String first, String second) {
         if (!text.equals(first) && !text.equals(second)) {
             throw S3Error.MALFORMED_XML.failure();
         }
@@ -115,21 +115,21 @@ public record InventoryConfiguration(
         if (encryption.child("SSE-KMS") != null) {
             throw S3Error.NOT_IMPLEMENTED.failure("Inventory reports support only SSE-S3 (AES256) encryption.");
         }
-        var _ = Elements.required(encryption, "SSE-S3");
+        var _ = XmlChildren.required(encryption, "SSE-S3");
         return true;
     }
 
     private static List<InventoryField> fields(@Nullable XmlElement fields) {
-        Set<InventoryField> wanted = EnumSet.noneOf(InventoryField.class);
+        Set<InventoryField> selected = EnumSet.noneOf(InventoryField.class);
         if (fields != null) {
             for (XmlElement field : fields.children()) {
                 if (!field.name().equals("Field")) {
                     throw S3Error.MALFORMED_XML.failure();
                 }
-                wanted.add(InventoryField.parse(field.text().strip()));
+                selected.add(InventoryField.parse(field.text().strip()));
             }
         }
-        return List.copyOf(wanted);
+        return List.copyOf(selected);
     }
 
     /**
@@ -152,9 +152,9 @@ public record InventoryConfiguration(
 
     private void writeParts(XmlWriter xml) {
         xml.open("Destination").open("S3BucketDestination");
-        writeIfAny(xml, "AccountId", account);
+        writeIfPresent(xml, "AccountId", account);
         xml.text("Bucket", arn()).text("Format", format.text());
-        writeIfAny(xml, "Prefix", targetPrefix);
+        writeIfPresent(xml, "Prefix", targetPrefix);
         if (encrypted) {
             xml.open("Encryption").open("SSE-S3").close().close();
         }
@@ -171,7 +171,7 @@ public record InventoryConfiguration(
         xml.open("Schedule").text("Frequency", frequency.text()).close();
     }
 
-    private static void writeIfAny(XmlWriter xml, String name, @Nullable String text) {
+    private static void writeIfPresent(XmlWriter xml, String name, @Nullable String text) {
         if (text != null) {
             xml.text(name, text);
         }
@@ -187,7 +187,7 @@ public record InventoryConfiguration(
     /**
  * Returns whether any selected field is missing from listings and needs a lookup per object.
  */
-    public boolean wantsVersions() {
-        return fields.stream().anyMatch(InventoryField::isOfVersion);
+    public boolean needsVersionLookup() {
+        return fields.stream().anyMatch(InventoryField::needsLookup);
     }
 }

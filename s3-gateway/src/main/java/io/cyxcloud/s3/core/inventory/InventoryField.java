@@ -43,7 +43,7 @@ enum InventoryField {
     BUCKET_KEY_STATUS(
             "BucketKeyStatus",
             version ->
-                    version.encryption() instanceof Encryption.ByNamedKey named && named.bucketKey()
+                    version.encryption() instanceof Encryption.KmsEncryption named && named.bucketKey()
                             ? "ENABLED"
                             : "DISABLED"),
     CHECKSUM_ALGORITHM(
@@ -52,14 +52,14 @@ enum InventoryField {
     OBJECT_OWNER("ObjectOwner", (e, bucketOwner) -> e.owner() == null ? bucketOwner : e.owner());
 
     private final String text;
-    private final boolean ofVersion;
+    private final boolean requiresLookup;
 
     @SuppressWarnings("ImmutableEnumChecker") // the functions above have no state
     private final BiFunction<InventoryEntry, String, String> value;
 
     InventoryField(String text, BiFunction<InventoryEntry, String, String> value) {
         this.text = text;
-        this.ofVersion = false;
+        this.requiresLookup = false;
         this.value = value;
     }
 
@@ -68,7 +68,7 @@ enum InventoryField {
  */
     InventoryField(String text, Function<ObjectVersion, String> value) {
         this.text = text;
-        this.ofVersion = true;
+        this.requiresLookup = true;
         this.value = (e, _) -> e.version() == null ? "" : value.apply(e.version());
     }
 
@@ -97,8 +97,8 @@ enum InventoryField {
     /**
  * Returns whether the value is missing from listings, so that each object must be looked up.
  */
-    boolean isOfVersion() {
-        return ofVersion;
+    boolean needsLookup() {
+        return requiresLookup;
     }
 
     /**
@@ -120,8 +120,8 @@ enum InventoryField {
     private static String encryption(@Nullable Encryption encryption) {
         return switch (encryption) {
             case null -> "SSE-S3";
-            case Encryption.ByClientKey _ -> "SSE-C";
-            case Encryption.ByNamedKey _ -> "SSE-KMS";
+            case Encryption.CustomerKeyEncryption _ -> "SSE-C";
+            case Encryption.KmsEncryption _ -> "SSE-KMS";
         };
     }
 }

@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 public record BucketLog(String bucket, String owner, LoggingTarget target) {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd-HH-mm-ss-", Locale.ROOT);
-    private static final DateTimeFormatter FOLDERS =
+    private static final DateTimeFormatter DATE_PATH =
             DateTimeFormatter.ofPattern("uuuu/MM/dd/", Locale.ROOT);
 
     /**
  * Returns the log line of a request, including the line terminator.
  */
     public String line(AccessRecord request) {
-        return LogLine.of(request, owner);
+        return AccessLogLine.format(request, owner);
     }
 
     /**
@@ -43,11 +43,11 @@ public record BucketLog(String bucket, String owner, LoggingTarget target) {
  */
     public String key(String region, @Nullable LocalDate day, long nowMs, String unique) {
         LocalDateTime time = day == null ? utc(nowMs) : day.atStartOfDay();
-        String folders =
+        String partitionPath =
                 target.format() == KeyFormat.SIMPLE
                         ? ""
-                        : "%s/%s/%s/%s".formatted(owner, region, bucket, FOLDERS.format(time));
-        return target.prefix() + folders + TIME.format(time) + unique;
+                        : "%s/%s/%s/%s".formatted(owner, region, bucket, DATE_PATH.format(time));
+        return target.prefix() + partitionPath + TIME.format(time) + unique;
     }
 
     private static LocalDateTime utc(long atMs) {

@@ -1,13 +1,13 @@
 package io.cyxcloud.s3.core.logging;
 
-import io.cyxcloud.events.object.AccessList;
+import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.events.object.Grant;
 import io.cyxcloud.events.object.Permission;
 import io.cyxcloud.s3.core.Owner;
 import io.cyxcloud.s3.core.S3Error;
 import io.cyxcloud.s3.core.XmlElement;
 import io.cyxcloud.s3.core.XmlWriter;
-import io.cyxcloud.s3.core.acl.AclGrammar;
+import io.cyxcloud.s3.core.acl.AclParser;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record LoggingTarget(String bucket, String prefix, KeyFormat format, List<Grant> grants) {
     private static final String ROOT = "BucketLoggingStatus";
-    private static final Set<String> PARTS =
+    private static final Set<String> ELEMENTS =
             Set.of("TargetBucket", "TargetPrefix", "TargetGrants", "TargetObjectKeyFormat");
     private static final Set<Permission> PERMISSIONS =
             EnumSet.of(Permission.READ, Permission.WRITE, Permission.FULL_CONTROL);
@@ -30,7 +30,7 @@ public record LoggingTarget(String bucket, String prefix, KeyFormat format, List
     /**
  * One less than the ACL limit, to leave space for the owner's grant.
  */
-    private static final int GRANTS_MAX = AccessList.GRANTS_MAX - 1;
+    private static final int GRANTS_MAX = Acl.GRANTS_MAX - 1;
 
     public LoggingTarget {
         grants = List.copyOf(grants);
@@ -85,7 +85,7 @@ public record LoggingTarget(String bucket, String prefix, KeyFormat format, List
     /**
  * Parses a BucketLoggingStatus. Returns null if logging is disabled.
  * @param owner the owner of both the source and the target bucket
- * @throws io.cyxcloud.s3.core.S3Exception MalformedXML, or any error from {@link AclGrammar#grants}
+ * @throws io.cyxcloud.s3.core.S3Exception MalformedXML, or any error from {@link AclParser#grants}
  */
     public static @Nullable LoggingTarget parse(byte[] document, String owner) {
         XmlElement root = XmlElement.parse(document, ROOT);
@@ -101,7 +101,7 @@ public record LoggingTarget(String bucket, String prefix, KeyFormat format, List
         if (bucket == null
                 || prefix == null
                 || prefix.length() > PREFIX_LENGTH_MAX
-                || !enabled.children().stream().allMatch(part -> PARTS.contains(part.name()))) {
+                || !enabled.children().stream().allMatch(part -> ELEMENTS.contains(part.name()))) {
             throw S3Error.MALFORMED_XML.failure();
         }
         return new LoggingTarget(
@@ -116,7 +116,7 @@ public record LoggingTarget(String bucket, String prefix, KeyFormat format, List
             return List.of();
         }
         List<Grant> grants =
-                AclGrammar.grants(element, owner).stream()
+                AclParser.grants(element, owner).stream()
                         .filter(grant -> !grant.grantee().equals(owner)) // the owner already has full control
                         .toList();
         if (grants.size() > GRANTS_MAX
@@ -138,7 +138,7 @@ public record LoggingTarget(String bucket, String prefix, KeyFormat format, List
                     .text("TargetPrefix", target.prefix);
             if (!target.grants.isEmpty()) {
                 xml.open("TargetGrants");
-                AclGrammar.write(xml, target.grants, names);
+                AclParser.write(xml, target.grants, names);
                 xml.close();
             }
             target.format.write(xml);

@@ -84,7 +84,7 @@ public enum Action {
     /** The prefix of actions that S3 does not have. No {@code s3:} wildcard matches them. */
     static final String EXTENSION = "cyx:";
 
-    private static final Set<Action> OF_BUCKETS =
+    private static final Set<Action> BUCKET_POLICY_ACTIONS =
             EnumSet.complementOf(EnumSet.of(CREATE_BUCKET, LIST_ALL_MY_BUCKETS));
 
     private final String lowerCase;
@@ -102,8 +102,8 @@ public enum Action {
     /**
  * Returns the actions that a bucket policy may name: those that apply to an existing bucket.
  */
-    static Set<Action> ofBuckets() {
-        return OF_BUCKETS;
+    static Set<Action> bucketPolicyActions() {
+        return BUCKET_POLICY_ACTIONS;
     }
 
     /**
@@ -116,7 +116,7 @@ public enum Action {
     /**
  * Returns whether a bucket policy cannot grant this action, because a caller could use it to escalate privileges.
  */
-    public boolean isOwners() {
+    public boolean isOwnerOnly() {
         return this == PUT_BUCKET_POLICY
                 || this == GET_BUCKET_POLICY
                 || this == DELETE_BUCKET_POLICY;

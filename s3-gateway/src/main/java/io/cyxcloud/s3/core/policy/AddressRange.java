@@ -14,9 +14,9 @@ final class AddressRange {
     /**
  * Ranges with a shorter prefix count as public, as in S3.
  */
-    private static final int V4_FIXED_BITS_MIN = 8;
+    private static final int V4_NARROW_BITS_MIN = 8;
 
-    private static final int V6_FIXED_BITS_MIN = 32;
+    private static final int V6_NARROW_BITS_MIN = 32;
 
     private final byte[] address;
     private final int prefixBits;
@@ -59,8 +59,8 @@ final class AddressRange {
     /**
  * Returns whether the range is narrow enough to count as non-public.
  */
-    boolean isFixed() {
-        return prefixBits >= (address.length == V4_BYTES ? V4_FIXED_BITS_MIN : V6_FIXED_BITS_MIN);
+    boolean isNarrow() {
+        return prefixBits >= (address.length == V4_BYTES ? V4_NARROW_BITS_MIN : V6_NARROW_BITS_MIN);
     }
 
     /**

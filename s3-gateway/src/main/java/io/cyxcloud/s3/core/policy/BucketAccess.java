@@ -1,6 +1,6 @@
 package io.cyxcloud.s3.core.policy;
 
-import io.cyxcloud.events.object.AccessList;
+import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.s3.core.policy.BucketPolicy.Verdict;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,57 +21,57 @@ public record BucketAccess(@Nullable BucketPolicy policy, boolean restricted, Bu
  */
     public boolean allows(boolean owner, List<PolicyRequest> requests) {
         if (owner) {
-            return requests.stream().allMatch(this::ownerMay);
+            return requests.stream().allMatch(this::allowsOwner);
         }
         if (requests.isEmpty()) {
-            return mayAllowOthers() || acls.ownership().listsCount();
+            return mayAllowOthers() || acls.ownership().aclsEnabled();
         }
-        return requests.stream().allMatch(this::othersMay);
+        return requests.stream().allMatch(this::allowsNonOwner);
     }
 
     /**
  * Returns whether a request is allowed on an object or upload that has been looked up. Neither bucket ownership nor the bucket policy grants access to an object that has a different owner.
- * @param list the object's ACL, or null if it has none
- * @param past whether this is a past state of the object, whose ACL may contain revoked grants
+ * @param objectAcl the object's ACL, or null if it has none
+ * @param historical whether this is a past state of the object, whose ACL may contain revoked grants
  */
-    public boolean allowsOnceFound(
-            boolean owner, PolicyRequest request, @Nullable AccessList list, boolean past) {
-        if (!BucketAcls.isListed(request.action())) {
+    public boolean allowsAfterLookup(
+            boolean owner, PolicyRequest request, @Nullable Acl objectAcl, boolean historical) {
+        if (!BucketAcls.dependsOnObjectAcl(request.action())) {
             return allows(owner, List.of(request)); // evaluate again with the object's tags
         }
-        Verdict own = request.requester().policies().judge(request);
+        Verdict identityVerdict = request.requester().policies().evaluate(request);
         Verdict verdict = verdict(request);
-        if (own == Verdict.DENIED || verdict == Verdict.DENIED) {
+        if (identityVerdict == Verdict.DENIED || verdict == Verdict.DENIED) {
             return false;
         }
-        if (own == Verdict.ALLOWED) {
+        if (identityVerdict == Verdict.ALLOWED) {
             return true;
         }
-        String objectOwner = acls.ownerOf(list);
+        String objectOwner = acls.ownerOf(objectAcl);
         if (objectOwner.equals(acls.owner())
                 && (owner || (verdict == Verdict.ALLOWED && mayAllowOthers()))) {
             return true;
         }
         return objectOwner.equals(request.requester().ownerId())
-                || (!past && acls.giveOnceFound(request.requester(), request.action(), list));
+                || (!historical && acls.grantsAfterLookup(request.requester(), request.action(), objectAcl));
     }
 
-    private boolean othersMay(PolicyRequest request) {
-        Verdict own = request.requester().policies().judge(request);
+    private boolean allowsNonOwner(PolicyRequest request) {
+        Verdict identityVerdict = request.requester().policies().evaluate(request);
         Verdict verdict = verdict(request);
-        if (own == Verdict.DENIED || verdict == Verdict.DENIED) {
+        if (identityVerdict == Verdict.DENIED || verdict == Verdict.DENIED) {
             return false;
         }
-        if (own == Verdict.ALLOWED) {
+        if (identityVerdict == Verdict.ALLOWED) {
             return true;
         }
-        return !request.action().isOwners()
-                && ((verdict == Verdict.ALLOWED && mayAllowOthers()) || listsMay(request));
+        return !request.action().isOwnerOnly()
+                && ((verdict == Verdict.ALLOWED && mayAllowOthers()) || aclsMayAllow(request));
     }
 
-    private boolean listsMay(PolicyRequest request) {
-        return acls.give(request.requester(), request.action())
-                || (request.onceFound() && acls.mayGiveOnceFound(request.action()));
+    private boolean aclsMayAllow(PolicyRequest request) {
+        return acls.grants(request.requester(), request.action())
+                || (request.afterLookup() && acls.mayGrantAfterLookup(request.action()));
     }
 
     private boolean mayAllowOthers() {
@@ -79,11 +79,11 @@ public record BucketAccess(@Nullable BucketPolicy policy, boolean restricted, Bu
     }
 
     private Verdict verdict(PolicyRequest request) {
-        return policy == null ? Verdict.UNMENTIONED : policy.judge(request);
+        return policy == null ? Verdict.NO_MATCH : policy.evaluate(request);
     }
 
-    private boolean ownerMay(PolicyRequest request) {
-        return request.requester().policies().judge(request) != Verdict.DENIED
-                && (request.action().isOwners() || verdict(request) != Verdict.DENIED);
+    private boolean allowsOwner(PolicyRequest request) {
+        return request.requester().policies().evaluate(request) != Verdict.DENIED
+                && (request.action().isOwnerOnly() || verdict(request) != Verdict.DENIED);
     }
 }

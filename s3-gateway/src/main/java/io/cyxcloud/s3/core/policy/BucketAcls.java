@@ -1,6 +1,6 @@
 package io.cyxcloud.s3.core.policy;
 
-import io.cyxcloud.events.object.AccessList;
+import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.events.object.Permission;
 import io.cyxcloud.s3.core.acl.Ownership;
 import org.jspecify.annotations.Nullable;
@@ -8,40 +8,40 @@ import org.jspecify.annotations.Nullable;
 /**
  * Evaluates the ACLs of a bucket and its objects.
  * @param owner the id of the bucket owner
- * @param list the bucket's ACL
+ * @param acl the bucket's ACL
  * @param publicIgnored whether grants to groups are ignored
  */
 public record BucketAcls(
-        String owner, Ownership ownership, AccessList list, boolean publicIgnored) {
+        String owner, Ownership ownership, Acl acl, boolean publicIgnored) {
     /**
  * Returns the settings of a bucket with ACLs disabled.
  */
     public static BucketAcls none(String owner) {
         return new BucketAcls(
-                owner, Ownership.BUCKET_OWNER_ENFORCED, AccessList.ofOwner(owner), false);
+                owner, Ownership.BUCKET_OWNER_ENFORCED, Acl.ofOwner(owner), false);
     }
 
     /**
  * Returns the owner of an object or upload. The ACL is null if none is stored.
  */
-    public String ownerOf(@Nullable AccessList ofObject) {
-        return ofObject == null || !ownership.listsCount() ? owner : ofObject.owner();
+    public String ownerOf(@Nullable Acl objectAcl) {
+        return objectAcl == null || !ownership.aclsEnabled() ? owner : objectAcl.owner();
     }
 
     /**
  * Returns whether the bucket's ACL has a public grant in effect.
  */
     public boolean isPublic() {
-        return ownership.listsCount()
+        return ownership.aclsEnabled()
                 && !publicIgnored
-                && list.grants().stream().anyMatch(grant -> grant.isPublic());
+                && acl.grants().stream().anyMatch(grant -> grant.isPublic());
     }
 
     /**
  * Returns whether the bucket's ACL grants the action to the requester.
  */
-    boolean give(Requester requester, Action action) {
-        Permission wanted =
+    boolean grants(Requester requester, Action action) {
+        Permission required =
                 switch (action) {
                     case LIST_BUCKET, LIST_BUCKET_VERSIONS, LIST_BUCKET_MULTIPART_UPLOADS ->
                             Permission.READ;
@@ -52,37 +52,37 @@ public record BucketAcls(
                     case PUT_BUCKET_ACL -> Permission.WRITE_ACP;
                     default -> null;
                 };
-        return wanted != null && ownership.listsCount() && gives(list, requester, wanted);
+        return required != null && ownership.aclsEnabled() && grantsPermission(acl, requester, required);
     }
 
     /**
  * Returns whether an object's ACL or ownership could allow the action after the lookup.
  */
-    boolean mayGiveOnceFound(Action action) {
-        return ownership.listsCount() && isListed(action);
+    boolean mayGrantAfterLookup(Action action) {
+        return ownership.aclsEnabled() && dependsOnObjectAcl(action);
     }
 
     /**
  * Returns whether the action depends on the owner or ACL of the object or upload.
  */
-    static boolean isListed(Action action) {
+    static boolean dependsOnObjectAcl(Action action) {
         return action == Action.ABORT_MULTIPART_UPLOAD
                 || action == Action.LIST_MULTIPART_UPLOAD_PARTS
-                || wantedOfObject(action) != null;
+                || requiredObjectPermission(action) != null;
     }
 
     /**
  * Returns whether an object's ACL grants the action to the requester.
  */
-    boolean giveOnceFound(Requester requester, Action action, @Nullable AccessList ofObject) {
-        Permission wanted = wantedOfObject(action);
-        return wanted != null
-                && ofObject != null
-                && ownership.listsCount()
-                && gives(ofObject, requester, wanted);
+    boolean grantsAfterLookup(Requester requester, Action action, @Nullable Acl objectAcl) {
+        Permission required = requiredObjectPermission(action);
+        return required != null
+                && objectAcl != null
+                && ownership.aclsEnabled()
+                && grantsPermission(objectAcl, requester, required);
     }
 
-    private static @Nullable Permission wantedOfObject(Action action) {
+    private static @Nullable Permission requiredObjectPermission(Action action) {
         return switch (action) {
             case GET_OBJECT, GET_OBJECT_VERSION -> Permission.READ;
             case GET_OBJECT_ACL, GET_OBJECT_VERSION_ACL -> Permission.READ_ACP;
@@ -91,10 +91,10 @@ public record BucketAcls(
         };
     }
 
-    private boolean gives(AccessList given, Requester requester, Permission wanted) {
+    private boolean grantsPermission(Acl given, Requester requester, Permission required) {
         return given.grants().stream()
                 .anyMatch(grant ->
-                        grant.permission().covers(wanted)
+                        grant.permission().covers(required)
                                 && (grant.isPublic()
                                         ? !publicIgnored && requester.isIn(grant.grantee())
                                         : grant.grantee().equals(requester.ownerId())));

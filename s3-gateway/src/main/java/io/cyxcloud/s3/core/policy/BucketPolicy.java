@@ -15,7 +15,7 @@ public record BucketPolicy(List<Statement> statements) {
         /**
  * No statement applies to the request.
  */
-        UNMENTIONED
+        NO_MATCH
     }
 
     /**
@@ -32,11 +32,11 @@ public record BucketPolicy(List<Statement> statements) {
  * @throws io.cyxcloud.s3.core.S3Exception MalformedPolicy if any part is invalid or unsupported
  */
     public static BucketPolicy parse(byte[] document, String bucket) {
-        return PolicyGrammar.parse(document, bucket);
+        return BucketPolicyParser.parse(document, bucket);
     }
 
-    public Verdict judge(PolicyRequest request) {
-        return Statement.judge(statements, statement -> statement.appliesTo(request));
+    public Verdict evaluate(PolicyRequest request) {
+        return Statement.evaluate(statements, statement -> statement.appliesTo(request));
     }
 
     /**

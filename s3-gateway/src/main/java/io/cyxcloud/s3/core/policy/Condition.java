@@ -18,7 +18,7 @@ record Condition(
     /**
  * Limits the length of a request value, because wildcard matching takes O(pattern * value) time.
  */
-    private static final int COMPARED_MAX = 2048;
+    private static final int VALUE_CHARS_MAX = 2048;
 
     Condition {
         expected = List.copyOf(expected);
@@ -27,32 +27,32 @@ record Condition(
 
     /**
  * Evaluates the condition.
- * @param inDoubt the result if the request's value is unknown or cannot be compared
+ * @param fallback the result if the request's value is unknown or cannot be compared
  */
-    boolean holds(ConditionValues values, boolean inDoubt) {
-        if (values.isSettled(key)) {
-            return !inDoubt;
+    boolean matches(ConditionValues values, boolean fallback) {
+        if (values.isEvaluatedElsewhere(key)) {
+            return !fallback;
         }
         if (values.isUnknown(key)) {
-            return inDoubt;
+            return fallback;
         }
         String actual = values.find(key, tag);
         if (operator == ConditionOperator.NULL) {
-            return anyHolds(Boolean.toString(actual == null), inDoubt);
+            return anyMatches(Boolean.toString(actual == null), fallback);
         }
         if (actual == null) {
             return ifExists || operator.negated();
         }
-        if (actual.length() > COMPARED_MAX) {
-            return inDoubt;
+        if (actual.length() > VALUE_CHARS_MAX) {
+            return fallback;
         }
-        return operator.negated() ? !anyHolds(actual, !inDoubt) : anyHolds(actual, inDoubt);
+        return operator.negated() ? !anyMatches(actual, !fallback) : anyMatches(actual, fallback);
     }
 
-    private boolean anyHolds(String actual, boolean inDoubt) {
+    private boolean anyMatches(String actual, boolean fallback) {
         for (ConditionOperator.ValueTest test : tests) {
-            @Nullable Boolean holds = test.holds(actual);
-            if (Objects.requireNonNullElse(holds, inDoubt)) {
+            @Nullable Boolean matches = test.matches(actual);
+            if (Objects.requireNonNullElse(matches, fallback)) {
                 return true;
             }
         }
@@ -62,13 +62,13 @@ record Condition(
     /**
  * Returns whether the condition makes a statement non-public by AWS's definition.
  */
-    boolean meansSomebody() {
+    boolean restrictsPrincipals() {
         if (ifExists) {
             return false;
         }
         return switch (operator) {
             case IP_ADDRESS ->
-                    key == ConditionKey.SOURCE_IP && expected.stream().allMatch(Condition::isFixed);
+                    key == ConditionKey.SOURCE_IP && expected.stream().allMatch(Condition::isNarrowRange);
             case STRING_EQUALS, STRING_EQUALS_IGNORE_CASE -> key.isIdentity();
             case STRING_LIKE, ARN_EQUALS, ARN_LIKE ->
                     key.isIdentity()
@@ -97,8 +97,8 @@ record Condition(
         };
     }
 
-    private static boolean isFixed(String range) {
+    private static boolean isNarrowRange(String range) {
         AddressRange parsed = AddressRange.parse(range);
-        return parsed != null && parsed.isFixed();
+        return parsed != null && parsed.isNarrow();
     }
 }

@@ -65,7 +65,7 @@ public enum ConditionKey {
     static @Nullable ConditionKey of(String name) {
         String wanted = name.toLowerCase(Locale.ROOT);
         for (ConditionKey key : values()) {
-            if (key.isOfMany()
+            if (key.isParameterized()
                     ? key.matches(wanted) && !key.tag(name).isEmpty()
                     : wanted.equals(key.lowerCase)) {
                 return key;
@@ -77,26 +77,26 @@ public enum ConditionKey {
     /**
  * Returns whether the name includes a tag key or an issuer.
  */
-    boolean isOfMany() {
-        return lowerCase.endsWith("/") || isOfIssuer();
+    boolean isParameterized() {
+        return lowerCase.endsWith("/") || isPerIssuer();
     }
 
-    private boolean isOfIssuer() {
+    private boolean isPerIssuer() {
         return lowerCase.startsWith(":");
     }
 
     private boolean matches(String wanted) {
-        return isOfIssuer() ? wanted.endsWith(lowerCase) : wanted.startsWith(lowerCase);
+        return isPerIssuer() ? wanted.endsWith(lowerCase) : wanted.startsWith(lowerCase);
     }
 
     /**
  * Extracts the tag key or issuer from a name. Returns an empty string if this key has neither.
  */
     String tag(String name) {
-        if (!isOfMany()) {
+        if (!isParameterized()) {
             return "";
         }
-        return isOfIssuer()
+        return isPerIssuer()
                 ? name.substring(0, name.length() - lowerCase.length())
                 : name.substring(lowerCase.length());
     }

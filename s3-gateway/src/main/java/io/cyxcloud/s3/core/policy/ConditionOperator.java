@@ -61,7 +61,7 @@ enum ConditionOperator {
         /**
  * Returns whether the request's value matches, or null if it cannot be compared.
  */
-        @Nullable Boolean holds(String actual);
+        @Nullable Boolean matches(String actual);
     }
 
     ConditionOperator(String text, boolean negated) {

@@ -16,7 +16,7 @@ public interface ConditionValues {
     /**
  * Returns whether the key is evaluated at another time: with the earlier request that this one continues, or after the object lookup.
  */
-    default boolean isSettled(ConditionKey key) {
+    default boolean isEvaluatedElsewhere(ConditionKey key) {
         return false;
     }
 

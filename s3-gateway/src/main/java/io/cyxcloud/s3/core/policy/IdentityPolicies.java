@@ -6,14 +6,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The combined policies of a user or role: inline, attached, and inherited from groups.
- * @param limit the session policy, or null. Anything that it does not allow is denied
+ * @param sessionPolicy the session policy, or null. Anything that it does not allow is denied
  */
-public record IdentityPolicies(List<Statement> statements, @Nullable List<Statement> limit) {
+public record IdentityPolicies(List<Statement> statements, @Nullable List<Statement> sessionPolicy) {
     public static final IdentityPolicies NONE = new IdentityPolicies(List.of(), null);
 
     public IdentityPolicies {
         statements = List.copyOf(statements);
-        limit = limit == null ? null : List.copyOf(limit);
+        sessionPolicy = sessionPolicy == null ? null : List.copyOf(sessionPolicy);
     }
 
     /**
@@ -21,10 +21,10 @@ public record IdentityPolicies(List<Statement> statements, @Nullable List<Statem
  * @param document the session policy, as returned by {@link #check}
  * @param id the role id
  */
-    public IdentityPolicies within(String document, String id) {
+    public IdentityPolicies withSessionPolicy(String document, String id) {
         return new IdentityPolicies(
                 statements,
-                IdentityPolicyGrammar.parse(IdentityPolicyGrammar.ofRole(document, id)));
+                IdentityPolicyParser.parse(IdentityPolicyParser.expandForRole(document, id)));
     }
 
     /**
@@ -33,30 +33,30 @@ public record IdentityPolicies(List<Statement> statements, @Nullable List<Statem
  * @throws io.cyxcloud.s3.core.S3Exception MalformedPolicy
  */
     public static String check(String document) {
-        var _ = IdentityPolicyGrammar.parse(IdentityPolicyGrammar.of(document, "user", "id"));
+        var _ = IdentityPolicyParser.parse(IdentityPolicyParser.expandForUser(document, "user", "id"));
         return PolicyJson.compact(document);
     }
 
-    public Verdict judge(PolicyRequest request) {
-        return judge(request.action().text(), request.resource(), request.values());
+    public Verdict evaluate(PolicyRequest request) {
+        return evaluate(request.action().text(), request.resource(), request.values());
     }
 
     /**
  * Evaluates an action of any service.
  * @param action the action in lower case, such as {@code iam:createuser}
  */
-    public Verdict judge(String action, String resource, ConditionValues values) {
-        if (limit != null && judge(limit, action, resource, values) != Verdict.ALLOWED) {
+    public Verdict evaluate(String action, String resource, ConditionValues values) {
+        if (sessionPolicy != null && evaluate(sessionPolicy, action, resource, values) != Verdict.ALLOWED) {
             return Verdict.DENIED;
         }
-        return judge(statements, action, resource, values);
+        return evaluate(statements, action, resource, values);
     }
 
-    private static Verdict judge(
-            List<Statement> said, String action, String resource, ConditionValues values) {
-        return said.isEmpty()
-                ? Verdict.UNMENTIONED
-                : Statement.judge(said, statement -> statement.covers(action, resource, values));
+    private static Verdict evaluate(
+            List<Statement> candidates, String action, String resource, ConditionValues values) {
+        return candidates.isEmpty()
+                ? Verdict.NO_MATCH
+                : Statement.evaluate(candidates, statement -> statement.covers(action, resource, values));
     }
 
     /**

@@ -91,7 +91,7 @@ final class PolicyJson {
         return inverted;
     }
 
-    static JsonNode one(JsonNode statement, String name) {
+    static JsonNode plainOrInverted(JsonNode statement, String name) {
         JsonNode plain = statement.get(name);
         return plain == null ? statement.get("Not" + name) : plain;
     }
@@ -144,9 +144,9 @@ final class PolicyJson {
         }
     }
 
-    static void requireObject(JsonNode node, @Nullable Set<String> known, String what) {
+    static void requireObject(JsonNode node, @Nullable Set<String> known, String label) {
         if (!node.isObject() || node.isEmpty()) {
-            throw malformed("Could not parse the policy: " + what + " is not an object");
+            throw malformed("Could not parse the policy: " + label + " is not an object");
         }
         for (Map.Entry<String, JsonNode> field : node.properties()) {
             if (known != null && !known.contains(field.getKey())) {
@@ -165,20 +165,20 @@ final class PolicyJson {
     /**
  * Parses a single value or a non-empty list. Numbers and booleans are returned as text.
  */
-    static List<String> texts(JsonNode node, String what) {
+    static List<String> texts(JsonNode node, String label) {
         List<String> texts = new ArrayList<>();
-        for (JsonNode one : node.isArray() ? node : List.of(node)) {
-            texts.add(text(one, what));
+        for (JsonNode item : node.isArray() ? node : List.of(node)) {
+            texts.add(text(item, label));
         }
         if (texts.isEmpty()) {
-            throw malformed(what + " is empty");
+            throw malformed(label + " is empty");
         }
         return texts;
     }
 
-    private static String text(JsonNode node, String what) {
+    private static String text(JsonNode node, String label) {
         if (!node.isTextual() && !node.isNumber() && !node.isBoolean()) {
-            throw malformed(what + " is neither a string nor a list of strings");
+            throw malformed(label + " is neither a string nor a list of strings");
         }
         String text = node.asText();
         if (text.contains("${")) {
@@ -187,7 +187,7 @@ final class PolicyJson {
         return text;
     }
 
-    static S3Exception malformed(String why) {
-        return S3Error.MALFORMED_POLICY.failure(why);
+    static S3Exception malformed(String reason) {
+        return S3Error.MALFORMED_POLICY.failure(reason);
     }
 }

@@ -3,14 +3,14 @@ package io.cyxcloud.s3.core.policy;
 /**
  * One action on one resource to authorize.
  * @param resource the ARN of the bucket or object
- * @param onceFound whether the request is evaluated again after the object lookup, before it takes effect
+ * @param afterLookup whether the request is evaluated again after the object lookup, before it takes effect
  */
 public record PolicyRequest(
         Requester requester,
         Action action,
         String resource,
         ConditionValues values,
-        boolean onceFound) {
+        boolean afterLookup) {
     /**
  * Creates a request that is evaluated only once.
  */

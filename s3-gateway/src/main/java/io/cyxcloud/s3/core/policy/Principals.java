@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The principals of a statement: the wildcard, or users and roles identified by owner id. A name alone is not a valid principal, because names can be reused and ids cannot.
  */
-record Principals(boolean everybody, List<Named> named) {
+record Principals(boolean wildcard, List<Named> named) {
     /**
  * An account or, if a name is present, the user or role with that name in the account.
  */
@@ -39,8 +39,8 @@ record Principals(boolean everybody, List<Named> named) {
             return new Named(user.group(1), user.group(2));
         }
         Matcher account = ACCOUNT.matcher(text);
-        boolean whole = text.startsWith("arn:") == text.endsWith(":root");
-        return account.matches() && whole ? new Named(account.group(1), null) : null;
+        boolean wellFormed = text.startsWith("arn:") == text.endsWith(":root");
+        return account.matches() && wellFormed ? new Named(account.group(1), null) : null;
     }
 
     /**
@@ -65,12 +65,12 @@ record Principals(boolean everybody, List<Named> named) {
         return new Named("oidc-provider/" + name.toLowerCase(Locale.ROOT), null);
     }
 
-    boolean contain(Requester requester) {
-        return everybody
+    boolean contains(Requester requester) {
+        return wildcard
                 || named.stream()
-                        .anyMatch(one ->
-                                one.ownerId.equals(requester.ownerId())
-                                        && (one.userName == null
-                                                || one.userName.equals(requester.name())));
+                        .anyMatch(principal ->
+                                principal.ownerId.equals(requester.ownerId())
+                                        && (principal.userName == null
+                                                || principal.userName.equals(requester.name())));
     }
 }

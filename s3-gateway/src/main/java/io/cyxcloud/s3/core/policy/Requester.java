@@ -32,7 +32,7 @@ public record Requester(
  * Returns whether the requester belongs to an ACL group.
  */
     boolean isIn(String group) {
-        return group.equals(Grant.EVERYBODY) || (group.equals(Grant.USERS) && ownerId != null);
+        return group.equals(Grant.ALL_USERS) || (group.equals(Grant.AUTHENTICATED_USERS) && ownerId != null);
     }
 
     /**

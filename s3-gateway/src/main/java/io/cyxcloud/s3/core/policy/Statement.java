@@ -28,7 +28,7 @@ record Statement(
     /**
  * Evaluates the applicable statements. An explicit deny overrides any allow.
  */
-    static Verdict judge(List<Statement> statements, Predicate<Statement> applies) {
+    static Verdict evaluate(List<Statement> statements, Predicate<Statement> applies) {
         boolean allowed = false;
         for (Statement statement : statements) {
             if (applies.test(statement)) {
@@ -38,11 +38,11 @@ record Statement(
                 allowed = true;
             }
         }
-        return allowed ? Verdict.ALLOWED : Verdict.UNMENTIONED;
+        return allowed ? Verdict.ALLOWED : Verdict.NO_MATCH;
     }
 
     boolean appliesTo(PolicyRequest request) {
-        return principals.contain(request.requester()) != inverted.principal
+        return principals.contains(request.requester()) != inverted.principal
                 && covers(request.action().text(), request.resource(), request.values());
     }
 
@@ -51,21 +51,21 @@ record Statement(
  * @param action the action in lower case
  */
     boolean covers(String action, String resource, ConditionValues values) {
-        return isAbout(action)
+        return matchesAction(action)
                 && resources.stream().anyMatch(r -> r.matches(resource)) != inverted.resource
                 // fail closed if a condition cannot be evaluated
-                && conditions.stream().allMatch(c -> c.holds(values, !allow));
+                && conditions.stream().allMatch(c -> c.matches(values, !allow));
     }
 
-    boolean isAbout(Action action) {
-        return isAbout(action.text());
+    boolean matchesAction(Action action) {
+        return matchesAction(action.text());
     }
 
     /**
      * An Allow grants a {@code cyx:} action only through an Action that starts with {@code cyx:}.
      * Policies written for S3 use {@code *} and NotAction without meaning to expose deleted data.
      */
-    private boolean isAbout(String action) {
+    private boolean matchesAction(String action) {
         if (allow && action.startsWith(Action.EXTENSION)) {
             return !inverted.action
                     && actions.stream()
@@ -81,7 +81,7 @@ record Statement(
  */
     boolean isPublic() {
         return allow
-                && principals.everybody()
-                && conditions.stream().noneMatch(Condition::meansSomebody);
+                && principals.wildcard()
+                && conditions.stream().noneMatch(Condition::restrictsPrincipals);
     }
 }

@@ -20,7 +20,7 @@ public record TrustPolicy(List<Statement> statements) {
     private static final Set<String> STATEMENT =
             Set.of("Sid", "Effect", "Principal", "Action", "Condition");
 
-    private static final List<Glob> THE_ROLE = List.of(new Glob("*"));
+    private static final List<Glob> ANY_RESOURCE = List.of(new Glob("*"));
 
     public TrustPolicy {
         statements = List.copyOf(statements);
@@ -47,10 +47,10 @@ public record TrustPolicy(List<Statement> statements) {
  * @param action the STS action in lower case
  */
     public boolean trusts(String action, Requester requester, ConditionValues values) {
-        return Statement.judge(
+        return Statement.evaluate(
                         statements,
                         statement ->
-                                statement.principals().contain(requester)
+                                statement.principals().contains(requester)
                                         && statement.covers(action, "", values))
                 == Verdict.ALLOWED;
     }
@@ -64,7 +64,7 @@ public record TrustPolicy(List<Statement> statements) {
             }
         }
         List<String> actions =
-                PolicyJson.texts(PolicyJson.one(node, "Action"), "Action").stream()
+                PolicyJson.texts(PolicyJson.plainOrInverted(node, "Action"), "Action").stream()
                         .map(action -> action.toLowerCase(Locale.ROOT))
                         .toList();
         if (!ACTIONS.containsAll(actions)) {
@@ -73,9 +73,9 @@ public record TrustPolicy(List<Statement> statements) {
         }
         return new Statement(
                 PolicyJson.effect(node),
-                PolicyGrammar.principals(PolicyJson.one(node, "Principal"), PRINCIPALS),
+                BucketPolicyParser.principals(PolicyJson.plainOrInverted(node, "Principal"), PRINCIPALS),
                 actions.stream().map(Glob::new).toList(),
-                THE_ROLE,
+                ANY_RESOURCE,
                 PolicyJson.conditions(node),
                 new Statement.Inverted(false, false, false));
     }

@@ -7,31 +7,31 @@ import org.jspecify.annotations.Nullable;
  * The target of a website redirect. Key replacements are not encoded, so they may contain a fragment.
  * @param protocol null to keep the request's protocol
  * @param host null to keep the request's host
- * @param start replaces the prefix that the rule matched; null to keep it
+ * @param keyPrefix replaces the prefix that the rule matched; null to keep it
  * @param key replaces the entire key; null to keep it
  */
 public record Redirect(
         int status,
         @Nullable String protocol,
         @Nullable String host,
-        @Nullable String start,
+        @Nullable String keyPrefix,
         @Nullable String key) {
     /**
  * Returns the redirect URL.
- * @param asked the requested key
+ * @param requestedKey the requested key
  * @param prefix the key prefix that the rule matched
  */
-    String location(String asked, String prefix, String askedProtocol, String askedHost) {
+    String location(String requestedKey, String prefix, String requestProtocol, String requestHost) {
         String base =
-                (protocol == null ? askedProtocol : protocol)
+                (protocol == null ? requestProtocol : protocol)
                         + "://"
-                        + (host == null ? askedHost : host)
+                        + (host == null ? requestHost : host)
                         + "/";
         if (key != null) {
             return base + key;
         }
-        return start == null
-                ? base + UriCodec.encodePath(asked)
-                : base + start + UriCodec.encodePath(asked.substring(prefix.length()));
+        return keyPrefix == null
+                ? base + UriCodec.encodePath(requestedKey)
+                : base + keyPrefix + UriCodec.encodePath(requestedKey.substring(prefix.length()));
     }
 }

@@ -20,7 +20,7 @@ public record Website(String index, @Nullable String errorKey, List<Rule> rules)
     /**
  * The HTTP status and Location of a redirect response.
  */
-    public record Move(int status, String location) {}
+    public record ResolvedRedirect(int status, String location) {}
 
     public Website {
         rules = List.copyOf(rules);
@@ -29,7 +29,7 @@ public record Website(String index, @Nullable String errorKey, List<Rule> rules)
     /**
  * Returns the object key for a URL path, which is given without its leading slash.
  */
-    public String page(String path) {
+    public String pageKey(String path) {
         return path.isEmpty() || path.endsWith("/") ? path + index : path;
     }
 
@@ -39,11 +39,11 @@ public record Website(String index, @Nullable String errorKey, List<Rule> rules)
  * @param protocol the request's protocol
  * @param host the request's host
  */
-    public @Nullable Move move(String path, int status, String protocol, String host) {
+    public @Nullable ResolvedRedirect resolveRedirect(String path, int status, String protocol, String host) {
         for (Rule rule : rules) {
             if (rule.status == status && path.startsWith(rule.prefix)) {
                 Redirect redirect = rule.redirect;
-                return new Move(
+                return new ResolvedRedirect(
                         redirect.status(), redirect.location(path, rule.prefix, protocol, host));
             }
         }

@@ -54,7 +54,7 @@ class BucketLogTest {
         return LoggingTarget.parse(document.getBytes(StandardCharsets.UTF_8), "owner");
     }
 
-    private static void refuses(String enabled, String code) {
+    private static void assertRejected(String enabled, String code) {
         assertThatExceptionOfType(S3Exception.class)
                 .isThrownBy(() -> parse(enabled))
                 .satisfies(e -> assertThat(e.error().code()).isEqualTo(code));
@@ -66,7 +66,7 @@ class BucketLogTest {
     }
 
     @Test
-    void othersAreGivenWhatTheTargetSays() {
+    void parsesTargetGrants() {
         LoggingTarget target = parse(ENABLED.formatted(GRANT.formatted(OTHER, "READ")));
         assertThat(target)
                 .isNotNull()
@@ -76,7 +76,7 @@ class BucketLogTest {
     }
 
     @Test
-    void aTargetReadsTheSameAgain() {
+    void targetRoundTrips() {
         Map<String, KeyFormat> formats =
                 Map.of(
                         "",
@@ -96,15 +96,15 @@ class BucketLogTest {
     }
 
     @Test
-    void whatIsNotDoneIsRefused() {
-        refuses("<LoggingEnabled/>", "MalformedXML");
-        refuses(ENABLED.formatted(DATED.formatted("Sunday")), "MalformedXML");
-        refuses(ENABLED.formatted(GRANT.formatted("another", "READ")), "InvalidArgument");
-        refuses(ENABLED.formatted(GRANT.formatted(OTHER, "READ_ACP")), "MalformedXML");
+    void rejectsInvalidTargets() {
+        assertRejected("<LoggingEnabled/>", "MalformedXML");
+        assertRejected(ENABLED.formatted(DATED.formatted("Sunday")), "MalformedXML");
+        assertRejected(ENABLED.formatted(GRANT.formatted("another", "READ")), "InvalidArgument");
+        assertRejected(ENABLED.formatted(GRANT.formatted(OTHER, "READ_ACP")), "MalformedXML");
     }
 
     @Test
-    void keysTellTheTime() {
+    void keysContainTimestamp() {
         assertThat(log(KeyFormat.SIMPLE).key("r", null, DAY_MS, "U"))
                 .isEqualTo("a/1970-01-02-00-00-00-U");
         assertThat(log(KeyFormat.BY_DELIVERY).key("r", null, DAY_MS, "U"))
@@ -119,7 +119,7 @@ class BucketLogTest {
     }
 
     @Test
-    void aRequestIsALineOfS3() {
+    void formatsRequestAsS3LogLine() {
         assertThat(log(KeyFormat.SIMPLE).line(REQUEST))
                 .isEqualTo(
                         "owner b [01/Jan/1970:00:00:01 +0000] 10.0.0.1 me 4BED REST.GET.OBJECT"

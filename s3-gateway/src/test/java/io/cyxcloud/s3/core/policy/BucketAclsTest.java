@@ -2,7 +2,7 @@ package io.cyxcloud.s3.core.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cyxcloud.events.object.AccessList;
+import io.cyxcloud.events.object.Acl;
 import io.cyxcloud.events.object.Grant;
 import io.cyxcloud.events.object.Permission;
 import io.cyxcloud.s3.core.acl.Ownership;
@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 class BucketAclsTest {
     private static final String ALICE = "a".repeat(64);
     private static final String BOB = "b".repeat(64);
-    private static final Requester BOB_ASKS = new Requester(BOB, "bob");
-    private static final BucketPolicy NOTHING = policy("Deny");
-    private static final BucketPolicy EVERYTHING = policy("Allow");
+    private static final Requester BOB_REQUESTER = new Requester(BOB, "bob");
+    private static final BucketPolicy DENY_ALL = policy("Deny");
+    private static final BucketPolicy ALLOW_ALL = policy("Allow");
 
     private static BucketPolicy policy(String effect) {
         byte[] document =
@@ -29,40 +29,40 @@ class BucketAclsTest {
         return BucketPolicy.parse(document, "b");
     }
 
-    private static AccessList list(String owner, String grantee, Permission permission) {
-        return new AccessList(owner, List.of(new Grant(grantee, permission)));
+    private static Acl list(String owner, String grantee, Permission permission) {
+        return new Acl(owner, List.of(new Grant(grantee, permission)));
     }
 
     private static BucketAccess bucket(
-            Ownership ownership, AccessList list, boolean publicIgnored) {
+            Ownership ownership, Acl list, boolean publicIgnored) {
         return new BucketAccess(null, false, new BucketAcls(ALICE, ownership, list, publicIgnored));
     }
 
-    private static PolicyRequest request(Requester requester, Action action, boolean onceFound) {
+    private static PolicyRequest request(Requester requester, Action action, boolean afterLookup) {
         String resource = action.onObject() ? "b/k" : "b";
         return new PolicyRequest(
-                requester, action, PolicyRequest.arn(resource), (_, _) -> null, onceFound);
+                requester, action, PolicyRequest.arn(resource), (_, _) -> null, afterLookup);
     }
 
-    private static boolean may(BucketAccess access, Requester requester, Action action) {
+    private static boolean isAllowed(BucketAccess access, Requester requester, Action action) {
         return access.allows(false, List.of(request(requester, action, false)));
     }
 
-    private static boolean mayWith(
-            BucketAccess access, Requester requester, Action action, @Nullable AccessList list) {
+    private static boolean isAllowedOnObject(
+            BucketAccess access, Requester requester, Action action, @Nullable Acl list) {
         boolean owner = ALICE.equals(requester.ownerId());
-        return access.allowsOnceFound(owner, request(requester, action, true), list, false);
+        return access.allowsAfterLookup(owner, request(requester, action, true), list, false);
     }
 
     @Test
-    void aBucketsListGivesWhatItSays() {
+    void bucketAclGrantsOnlyItsPermissions() {
         BucketAccess readable =
                 bucket(Ownership.OBJECT_WRITER, list(ALICE, BOB, Permission.READ), false);
-        assertThat(may(readable, BOB_ASKS, Action.LIST_BUCKET)).isTrue();
-        assertThat(may(readable, BOB_ASKS, Action.GET_OBJECT)).isFalse();
-        assertThat(may(readable, BOB_ASKS, Action.PUT_OBJECT)).isFalse();
-        assertThat(may(readable, BOB_ASKS, Action.GET_BUCKET_ACL)).isFalse();
-        assertThat(may(readable, Requester.ANONYMOUS, Action.LIST_BUCKET)).isFalse();
+        assertThat(isAllowed(readable, BOB_REQUESTER, Action.LIST_BUCKET)).isTrue();
+        assertThat(isAllowed(readable, BOB_REQUESTER, Action.GET_OBJECT)).isFalse();
+        assertThat(isAllowed(readable, BOB_REQUESTER, Action.PUT_OBJECT)).isFalse();
+        assertThat(isAllowed(readable, BOB_REQUESTER, Action.GET_BUCKET_ACL)).isFalse();
+        assertThat(isAllowed(readable, Requester.ANONYMOUS, Action.LIST_BUCKET)).isFalse();
 
         BucketAccess all =
                 bucket(Ownership.OBJECT_WRITER, list(ALICE, BOB, Permission.FULL_CONTROL), false);
@@ -73,7 +73,7 @@ class BucketAclsTest {
                         Action.DELETE_OBJECT,
                         Action.GET_BUCKET_ACL,
                         Action.PUT_BUCKET_ACL)) {
-            assertThat(may(all, BOB_ASKS, action)).as(action.name()).isTrue();
+            assertThat(isAllowed(all, BOB_REQUESTER, action)).as(action.name()).isTrue();
         }
         for (Action action :
                 List.of(
@@ -82,90 +82,90 @@ class BucketAclsTest {
                         Action.DELETE_OBJECT_VERSION,
                         Action.PUT_OBJECT_TAGGING,
                         Action.BYPASS_GOVERNANCE_RETENTION)) {
-            assertThat(may(all, BOB_ASKS, action)).as(action.name()).isFalse();
+            assertThat(isAllowed(all, BOB_REQUESTER, action)).as(action.name()).isFalse();
         }
         BucketAccess enforced =
                 bucket(
                         Ownership.BUCKET_OWNER_ENFORCED,
                         list(ALICE, BOB, Permission.FULL_CONTROL),
                         false);
-        assertThat(may(enforced, BOB_ASKS, Action.LIST_BUCKET)).isFalse();
+        assertThat(isAllowed(enforced, BOB_REQUESTER, Action.LIST_BUCKET)).isFalse();
     }
 
     @Test
-    void groupsAreEverybodyAndWhoeverSigns() {
+    void groupGrantsCoverAllUsersOrAuthenticatedUsers() {
         BucketAccess open =
                 bucket(
                         Ownership.OBJECT_WRITER,
-                        list(ALICE, Grant.EVERYBODY, Permission.READ),
+                        list(ALICE, Grant.ALL_USERS, Permission.READ),
                         false);
-        assertThat(may(open, Requester.ANONYMOUS, Action.LIST_BUCKET)).isTrue();
-        assertThat(may(open, BOB_ASKS, Action.LIST_BUCKET)).isTrue();
+        assertThat(isAllowed(open, Requester.ANONYMOUS, Action.LIST_BUCKET)).isTrue();
+        assertThat(isAllowed(open, BOB_REQUESTER, Action.LIST_BUCKET)).isTrue();
         BucketAccess users =
-                bucket(Ownership.OBJECT_WRITER, list(ALICE, Grant.USERS, Permission.READ), false);
-        assertThat(may(users, Requester.ANONYMOUS, Action.LIST_BUCKET)).isFalse();
-        assertThat(may(users, BOB_ASKS, Action.LIST_BUCKET)).isTrue();
+                bucket(Ownership.OBJECT_WRITER, list(ALICE, Grant.AUTHENTICATED_USERS, Permission.READ), false);
+        assertThat(isAllowed(users, Requester.ANONYMOUS, Action.LIST_BUCKET)).isFalse();
+        assertThat(isAllowed(users, BOB_REQUESTER, Action.LIST_BUCKET)).isTrue();
         assertThat(users.acls().isPublic()).isTrue();
         BucketAccess ignored =
-                bucket(Ownership.OBJECT_WRITER, list(ALICE, Grant.USERS, Permission.READ), true);
-        assertThat(may(ignored, BOB_ASKS, Action.LIST_BUCKET)).isFalse();
+                bucket(Ownership.OBJECT_WRITER, list(ALICE, Grant.AUTHENTICATED_USERS, Permission.READ), true);
+        assertThat(isAllowed(ignored, BOB_REQUESTER, Action.LIST_BUCKET)).isFalse();
         assertThat(ignored.acls().isPublic()).isFalse();
     }
 
     @Test
-    void anObjectIsItsOwnersAndWhoIsGrantedIt() {
-        BucketAccess access = bucket(Ownership.OBJECT_WRITER, AccessList.ofOwner(ALICE), false);
+    void objectIsAccessibleToItsOwnerAndGrantees() {
+        BucketAccess access = bucket(Ownership.OBJECT_WRITER, Acl.ofOwner(ALICE), false);
         Requester alice = new Requester(ALICE, "alice");
-        AccessList bobs = AccessList.ofOwner(BOB);
-        assertThat(mayWith(access, alice, Action.GET_OBJECT, null)).isTrue();
-        assertThat(mayWith(access, BOB_ASKS, Action.GET_OBJECT, null)).isFalse();
-        assertThat(mayWith(access, alice, Action.GET_OBJECT, bobs)).isFalse();
-        assertThat(mayWith(access, BOB_ASKS, Action.PUT_OBJECT_ACL, bobs)).isTrue();
-        AccessList readable = list(BOB, ALICE, Permission.READ);
-        assertThat(mayWith(access, alice, Action.GET_OBJECT, readable)).isTrue();
-        assertThat(mayWith(access, alice, Action.GET_OBJECT_ACL, readable)).isFalse();
+        Acl bobs = Acl.ofOwner(BOB);
+        assertThat(isAllowedOnObject(access, alice, Action.GET_OBJECT, null)).isTrue();
+        assertThat(isAllowedOnObject(access, BOB_REQUESTER, Action.GET_OBJECT, null)).isFalse();
+        assertThat(isAllowedOnObject(access, alice, Action.GET_OBJECT, bobs)).isFalse();
+        assertThat(isAllowedOnObject(access, BOB_REQUESTER, Action.PUT_OBJECT_ACL, bobs)).isTrue();
+        Acl readable = list(BOB, ALICE, Permission.READ);
+        assertThat(isAllowedOnObject(access, alice, Action.GET_OBJECT, readable)).isTrue();
+        assertThat(isAllowedOnObject(access, alice, Action.GET_OBJECT_ACL, readable)).isFalse();
         PolicyRequest read = request(alice, Action.GET_OBJECT, true);
-        assertThat(access.allowsOnceFound(true, read, readable, true)).isFalse();
+        assertThat(access.allowsAfterLookup(true, read, readable, true)).isFalse();
 
         BucketAccess enforced =
-                bucket(Ownership.BUCKET_OWNER_ENFORCED, AccessList.ofOwner(ALICE), false);
-        assertThat(mayWith(enforced, alice, Action.GET_OBJECT, bobs)).isTrue();
-        assertThat(mayWith(enforced, BOB_ASKS, Action.GET_OBJECT, bobs)).isFalse();
+                bucket(Ownership.BUCKET_OWNER_ENFORCED, Acl.ofOwner(ALICE), false);
+        assertThat(isAllowedOnObject(enforced, alice, Action.GET_OBJECT, bobs)).isTrue();
+        assertThat(isAllowedOnObject(enforced, BOB_REQUESTER, Action.GET_OBJECT, bobs)).isFalse();
     }
 
     @Test
-    void onlyWhatIsJudgedAgainPassesBeforeTheObjectIsFound() {
-        BucketAccess access = bucket(Ownership.OBJECT_WRITER, AccessList.ofOwner(ALICE), false);
+    void onlyReevaluatedActionsPassBeforeLookup() {
+        BucketAccess access = bucket(Ownership.OBJECT_WRITER, Acl.ofOwner(ALICE), false);
         for (Action action :
                 List.of(Action.GET_OBJECT, Action.PUT_OBJECT_ACL, Action.ABORT_MULTIPART_UPLOAD)) {
-            assertThat(access.allows(false, List.of(request(BOB_ASKS, action, true)))).isTrue();
-            assertThat(access.allows(false, List.of(request(BOB_ASKS, action, false)))).isFalse();
+            assertThat(access.allows(false, List.of(request(BOB_REQUESTER, action, true)))).isTrue();
+            assertThat(access.allows(false, List.of(request(BOB_REQUESTER, action, false)))).isFalse();
         }
         for (Action action : List.of(Action.GET_OBJECT_TAGGING, Action.GET_OBJECT_ATTRIBUTES)) {
-            assertThat(access.allows(false, List.of(request(BOB_ASKS, action, true)))).isFalse();
+            assertThat(access.allows(false, List.of(request(BOB_REQUESTER, action, true)))).isFalse();
         }
         BucketAccess enforced =
-                bucket(Ownership.BUCKET_OWNER_ENFORCED, AccessList.ofOwner(ALICE), false);
-        assertThat(enforced.allows(false, List.of(request(BOB_ASKS, Action.GET_OBJECT, true))))
+                bucket(Ownership.BUCKET_OWNER_ENFORCED, Acl.ofOwner(ALICE), false);
+        assertThat(enforced.allows(false, List.of(request(BOB_REQUESTER, Action.GET_OBJECT, true))))
                 .isFalse();
     }
 
     @Test
-    void aPolicyDeniesWhatListsGiveAndAllowsOnlyWhatIsItsOwners() {
-        AccessList open = list(ALICE, Grant.EVERYBODY, Permission.FULL_CONTROL);
+    void policyOverridesAclsButCannotAllowOtherOwnersObjects() {
+        Acl open = list(ALICE, Grant.ALL_USERS, Permission.FULL_CONTROL);
         BucketAcls acls = new BucketAcls(ALICE, Ownership.OBJECT_WRITER, open, false);
-        BucketAccess denied = new BucketAccess(NOTHING, false, acls);
-        assertThat(may(denied, BOB_ASKS, Action.LIST_BUCKET)).isFalse();
-        assertThat(mayWith(denied, BOB_ASKS, Action.GET_OBJECT, open)).isFalse();
-        assertThat(new BucketAccess(NOTHING, true, acls).allows(false, List.of())).isTrue();
+        BucketAccess denied = new BucketAccess(DENY_ALL, false, acls);
+        assertThat(isAllowed(denied, BOB_REQUESTER, Action.LIST_BUCKET)).isFalse();
+        assertThat(isAllowedOnObject(denied, BOB_REQUESTER, Action.GET_OBJECT, open)).isFalse();
+        assertThat(new BucketAccess(DENY_ALL, true, acls).allows(false, List.of())).isTrue();
 
-        BucketAccess allowed = new BucketAccess(EVERYTHING, false, acls);
-        AccessList of = AccessList.ofOwner("c".repeat(64));
-        assertThat(mayWith(allowed, BOB_ASKS, Action.GET_OBJECT, null)).isTrue();
-        assertThat(mayWith(allowed, BOB_ASKS, Action.GET_OBJECT, of)).isFalse();
-        BucketAccess restricted = new BucketAccess(EVERYTHING, true, acls);
-        assertThat(mayWith(restricted, BOB_ASKS, Action.GET_OBJECT, null)).isFalse();
-        assertThat(may(restricted, BOB_ASKS, Action.LIST_BUCKET)).isTrue();
-        assertThat(may(restricted, BOB_ASKS, Action.DELETE_BUCKET)).isFalse();
+        BucketAccess allowed = new BucketAccess(ALLOW_ALL, false, acls);
+        Acl of = Acl.ofOwner("c".repeat(64));
+        assertThat(isAllowedOnObject(allowed, BOB_REQUESTER, Action.GET_OBJECT, null)).isTrue();
+        assertThat(isAllowedOnObject(allowed, BOB_REQUESTER, Action.GET_OBJECT, of)).isFalse();
+        BucketAccess restricted = new BucketAccess(ALLOW_ALL, true, acls);
+        assertThat(isAllowedOnObject(restricted, BOB_REQUESTER, Action.GET_OBJECT, null)).isFalse();
+        assertThat(isAllowed(restricted, BOB_REQUESTER, Action.LIST_BUCKET)).isTrue();
+        assertThat(isAllowed(restricted, BOB_REQUESTER, Action.DELETE_BUCKET)).isFalse();
     }
 }

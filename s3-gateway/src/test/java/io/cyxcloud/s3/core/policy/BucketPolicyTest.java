@@ -19,7 +19,7 @@ import org.junit.jupiter.api.TestFactory;
 class BucketPolicyTest {
     private static final String ALICE = "a".repeat(64);
     private static final String BOB = "b".repeat(64);
-    private static final Requester BOB_ASKS = new Requester(BOB, "bob");
+    private static final Requester BOB_REQUESTER = new Requester(BOB, "bob");
 
     /** Named statements; single quotes stand for double ones. */
     private static final Map<String, String> STATEMENTS =
@@ -236,7 +236,7 @@ class BucketPolicyTest {
                                 () ->
                                         assertThat(
                                                         policy(cells[0].split(",", -1))
-                                                                .judge(request(cells)))
+                                                                .evaluate(request(cells)))
                                                 .isEqualTo(Verdict.valueOf(cells[5]))));
     }
 
@@ -249,7 +249,7 @@ class BucketPolicyTest {
         Requester requester =
                 switch (cells[1]) {
                     case "alice" -> new Requester(ALICE, "alice");
-                    case "bob" -> BOB_ASKS;
+                    case "bob" -> BOB_REQUESTER;
                     default -> Requester.ANONYMOUS;
                 };
         return new PolicyRequest(
@@ -266,9 +266,9 @@ class BucketPolicyTest {
     }
 
     @Test
-    void whatIsNotKnownOrTooLongToCompareLetsNobodyIn() {
+    void failsClosedOnUnknownOrOversizedValues() {
         String tagged = "'StringLike':{'s3:RequestObjectTag/a':'*'}";
-        String refererd = "'StringLike':{'aws:Referer':'*'}";
+        String referer = "'StringLike':{'aws:Referer':'*'}";
         ConditionValues unknown =
                 new ConditionValues() {
                     @Override
@@ -282,24 +282,24 @@ class BucketPolicyTest {
                     }
                 };
         ConditionValues tooLong = (key, tag) -> "x".repeat(5_000);
-        assertThat(verdict("Allow", tagged, unknown)).isEqualTo(Verdict.UNMENTIONED);
+        assertThat(verdict("Allow", tagged, unknown)).isEqualTo(Verdict.NO_MATCH);
         assertThat(verdict("Deny", tagged, unknown)).isEqualTo(Verdict.DENIED);
-        assertThat(verdict("Allow", refererd, tooLong)).isEqualTo(Verdict.UNMENTIONED);
-        assertThat(verdict("Deny", refererd, tooLong)).isEqualTo(Verdict.DENIED);
-        assertThat(verdict("Allow", refererd, (key, tag) -> "x")).isEqualTo(Verdict.ALLOWED);
+        assertThat(verdict("Allow", referer, tooLong)).isEqualTo(Verdict.NO_MATCH);
+        assertThat(verdict("Deny", referer, tooLong)).isEqualTo(Verdict.DENIED);
+        assertThat(verdict("Allow", referer, (key, tag) -> "x")).isEqualTo(Verdict.ALLOWED);
     }
 
     private static Verdict verdict(String effect, String condition, ConditionValues values) {
         String statement =
                 statement("s", effect, "'*'", "'s3:GetObject'", "b/*", condition).getValue();
         return parsed(statement)
-                .judge(
+                .evaluate(
                         new PolicyRequest(
-                                BOB_ASKS, Action.GET_OBJECT, PolicyRequest.arn("b/k"), values));
+                                BOB_REQUESTER, Action.GET_OBJECT, PolicyRequest.arn("b/k"), values));
     }
 
     @Test
-    void publicIsWhatJustAnybodyMayDo() {
+    void detectsPublicPolicies() {
         for (String name :
                 List.of(
                         "all-read",
@@ -317,15 +317,15 @@ class BucketPolicyTest {
             assertThat(policy(name).isPublic()).as(name).isFalse();
         }
         assertThat(policy("bob", "all-read").isPublic()).isTrue();
-        assertThat(wide("IpAddress", "aws:SourceIp", "0.0.0.0/1").isPublic()).isTrue();
-        assertThat(wide("IpAddress", "aws:SourceIp", "10.0.0.0/32").isPublic()).isFalse();
-        assertThat(wide("IpAddressIfExists", "aws:SourceIp", "10.0.0.0/8").isPublic()).isTrue();
-        assertThat(wide("StringEquals", "aws:userid", BOB).isPublic()).isFalse();
-        assertThat(wide("StringEqualsIfExists", "aws:userid", BOB).isPublic()).isTrue();
-        assertThat(wide("StringLike", "aws:Referer", "http://me/").isPublic()).isTrue();
+        assertThat(wildcardPolicyWith("IpAddress", "aws:SourceIp", "0.0.0.0/1").isPublic()).isTrue();
+        assertThat(wildcardPolicyWith("IpAddress", "aws:SourceIp", "10.0.0.0/32").isPublic()).isFalse();
+        assertThat(wildcardPolicyWith("IpAddressIfExists", "aws:SourceIp", "10.0.0.0/8").isPublic()).isTrue();
+        assertThat(wildcardPolicyWith("StringEquals", "aws:userid", BOB).isPublic()).isFalse();
+        assertThat(wildcardPolicyWith("StringEqualsIfExists", "aws:userid", BOB).isPublic()).isTrue();
+        assertThat(wildcardPolicyWith("StringLike", "aws:Referer", "http://me/").isPublic()).isTrue();
     }
 
-    private static BucketPolicy wide(String operator, String key, String value) {
+    private static BucketPolicy wildcardPolicyWith(String operator, String key, String value) {
         String text =
                 ("{'Statement':{'Effect':'Allow','Principal':'*','Action':'s3:*','Resource':"
                                 + "'arn:aws:s3:::b/*','Condition':{'%s':{'%s':'%s'}}}}")
@@ -335,10 +335,10 @@ class BucketPolicyTest {
     }
 
     @Test
-    void theOwnerMayWhatIsNotDeniedAndOthersWhatIsAllowed() {
-        PolicyRequest read = bobs(Action.GET_OBJECT, "b/k");
-        PolicyRequest write = bobs(Action.PUT_OBJECT, "b/k");
-        PolicyRequest secret = bobs(Action.GET_OBJECT, "b/secret/k");
+    void ownerIsAllowedByDefaultAndOthersAreDenied() {
+        PolicyRequest read = bobRequest(Action.GET_OBJECT, "b/k");
+        PolicyRequest write = bobRequest(Action.PUT_OBJECT, "b/k");
+        PolicyRequest secret = bobRequest(Action.GET_OBJECT, "b/secret/k");
         BucketAccess none = access(null, false);
         assertThat(none.allows(true, List.of(read, write))).isTrue();
         assertThat(none.allows(false, List.of(read))).isFalse();
@@ -360,7 +360,7 @@ class BucketPolicyTest {
  * Changing the policy would allow privilege escalation. The owner can never be locked out of it.
  */
     @Test
-    void policiesAreTheOwners() {
+    void policyActionsAreOwnerOnly() {
         String text =
                 "{'Statement':[{'Effect':'%s','Principal':'*','Action':'s3:*',"
                         + "'Resource':['arn:aws:s3:::b','arn:aws:s3:::b/*']}]}";
@@ -377,11 +377,11 @@ class BucketPolicyTest {
                         Action.PUT_BUCKET_POLICY,
                         Action.GET_BUCKET_POLICY,
                         Action.DELETE_BUCKET_POLICY)) {
-            List<PolicyRequest> asked = List.of(bobs(action, "b"));
-            assertThat(access(all, false).allows(false, asked)).isFalse();
-            assertThat(access(nothing, false).allows(true, asked)).isTrue();
+            List<PolicyRequest> requests = List.of(bobRequest(action, "b"));
+            assertThat(access(all, false).allows(false, requests)).isFalse();
+            assertThat(access(nothing, false).allows(true, requests)).isTrue();
         }
-        assertThat(access(nothing, false).allows(true, List.of(bobs(Action.LIST_BUCKET, "b"))))
+        assertThat(access(nothing, false).allows(true, List.of(bobRequest(Action.LIST_BUCKET, "b"))))
                 .isFalse();
     }
 
@@ -389,12 +389,12 @@ class BucketPolicyTest {
         return new BucketAccess(policy, restricted, BucketAcls.none("owner"));
     }
 
-    private static PolicyRequest bobs(Action action, String resource) {
-        return new PolicyRequest(BOB_ASKS, action, PolicyRequest.arn(resource), (_, _) -> null);
+    private static PolicyRequest bobRequest(Action action, String resource) {
+        return new PolicyRequest(BOB_REQUESTER, action, PolicyRequest.arn(resource), (_, _) -> null);
     }
 
     @Test
-    void patternsTakeNoTimeWhateverTheyAre() {
+    void globHandlesPathologicalPatterns() {
         Glob glob = new Glob("*a".repeat(500) + "b");
         assertThat(glob.matches("a".repeat(1024))).isFalse();
         assertThat(new Glob("a*b?d").matches("axxbcd")).isTrue();

@@ -51,7 +51,7 @@ class IdentityPoliciesTest {
             bob's     | Deny  |       | PUT_BUCKET_POLICY | no
             """;
 
-    private final WrittenPolicies written = new WrittenPolicies();
+    private final IdentityPolicyStore store = new IdentityPolicyStore();
 
     private static String document(String effect, String action, String resource) {
         return "{'Version':'2012-10-17','Statement':[{'Effect':'%s','Action':'%s','Resource':'%s'}]}"
@@ -65,7 +65,7 @@ class IdentityPoliciesTest {
             List<String> inline,
             List<String> attached,
             List<String> groups) {
-        written.apply(
+        store.apply(
                 new EntityChanged(
                         COMMAND,
                         EntityRow.of(entity, BOB, "", document, 1)
@@ -76,20 +76,20 @@ class IdentityPoliciesTest {
                         1));
     }
 
-    private void bobs(String... documents) {
+    private void setBobPolicies(String... documents) {
         write(Entity.user("bob"), "", List.of(documents), List.of(), List.of());
     }
 
     private PolicyRequest request(Action action, String resource) {
         return new PolicyRequest(
-                new Requester(BOB, "bob", "", written.ofUser("bob", BOB)),
+                new Requester(BOB, "bob", "", store.ofUser("bob", BOB)),
                 action,
                 PolicyRequest.arn(resource),
                 (_, _) -> null);
     }
 
     private Verdict verdict(Action action, String resource) {
-        return written.ofUser("bob", BOB).judge(request(action, resource));
+        return store.ofUser("bob", BOB).evaluate(request(action, resource));
     }
 
     @TestFactory
@@ -100,12 +100,12 @@ class IdentityPoliciesTest {
                         DynamicTest.dynamicTest(
                                 String.join(" ", cells),
                                 () ->
-                                        assertThat(mayBob(cells))
+                                        assertThat(isBobAllowed(cells))
                                                 .isEqualTo(cells.get(4).equals("yes"))));
     }
 
-    private boolean mayBob(List<String> cells) {
-        bobs(
+    private boolean isBobAllowed(List<String> cells) {
+        setBobPolicies(
                 cells.get(1).isEmpty()
                         ? new String[0]
                         : new String[] {document(cells.get(1), "s3:*", "*")});
@@ -125,7 +125,7 @@ class IdentityPoliciesTest {
     }
 
     @Test
-    void allOfAUserAndItsGroupsCount() {
+    void combinesUserAndGroupPolicies() {
         write(
                 Entity.policy("readers"),
                 document("Allow", "s3:Get*", "*"),
@@ -146,40 +146,40 @@ class IdentityPoliciesTest {
                 List.of("staff"));
         assertThat(verdict(Action.GET_OBJECT, "b/k")).isEqualTo(Verdict.ALLOWED);
         assertThat(verdict(Action.PUT_OBJECT, "b/k")).isEqualTo(Verdict.ALLOWED);
-        assertThat(verdict(Action.PUT_OBJECT, "c/k")).isEqualTo(Verdict.UNMENTIONED);
+        assertThat(verdict(Action.PUT_OBJECT, "c/k")).isEqualTo(Verdict.NO_MATCH);
         assertThat(verdict(Action.GET_OBJECT, "b/secret/k")).isEqualTo(Verdict.DENIED);
-        assertThat(written.ofUser("alice", BOB)).isEqualTo(IdentityPolicies.NONE);
+        assertThat(store.ofUser("alice", BOB)).isEqualTo(IdentityPolicies.NONE);
 
         write(Entity.group("staff"), "", List.of(), List.of(), List.of());
-        assertThat(verdict(Action.GET_OBJECT, "b/k")).isEqualTo(Verdict.UNMENTIONED);
+        assertThat(verdict(Action.GET_OBJECT, "b/k")).isEqualTo(Verdict.NO_MATCH);
         assertThat(verdict(Action.GET_OBJECT, "b/secret/k")).isEqualTo(Verdict.DENIED);
-        written.apply(new EntityDeleted(COMMAND, Entity.user("bob"), 2));
-        assertThat(verdict(Action.GET_OBJECT, "b/secret/k")).isEqualTo(Verdict.UNMENTIONED);
+        store.apply(new EntityDeleted(COMMAND, Entity.user("bob"), 2));
+        assertThat(verdict(Action.GET_OBJECT, "b/secret/k")).isEqualTo(Verdict.NO_MATCH);
     }
 
     @Test
-    void variablesAreTheUsers() {
-        bobs(document("Allow", "s3:*", "arn:aws:s3:::homes/${aws:username}/${aws:userid}/*"));
+    void substitutesUserVariables() {
+        setBobPolicies(document("Allow", "s3:*", "arn:aws:s3:::homes/${aws:username}/${aws:userid}/*"));
         assertThat(verdict(Action.GET_OBJECT, "homes/bob/" + BOB + "/k"))
                 .isEqualTo(Verdict.ALLOWED);
         assertThat(verdict(Action.GET_OBJECT, "homes/alice/" + BOB + "/k"))
-                .isEqualTo(Verdict.UNMENTIONED);
+                .isEqualTo(Verdict.NO_MATCH);
     }
 
     @Test
-    void whatCannotBeReadLetsNobodyIn() {
-        bobs(document("Allow", "s3:*", "*"), "{\"Statement\":{\"New\":1}}");
+    void unparsablePolicyDeniesEverything() {
+        setBobPolicies(document("Allow", "s3:*", "*"), "{\"Statement\":{\"New\":1}}");
         assertThat(verdict(Action.GET_OBJECT, "b/k")).isEqualTo(Verdict.DENIED);
     }
 
     @Test
-    void moreDocumentsThanAreRememberedAreReadAgain() {
+    void evaluatesCorrectlyAfterCacheEviction() {
         for (int i = 0; i < 4_500; i++) {
-            bobs(document("Allow", "s3:*", "arn:aws:s3:::b" + i + "/" + "k".repeat(1_000) + "*"));
+            setBobPolicies(document("Allow", "s3:*", "arn:aws:s3:::b" + i + "/" + "k".repeat(1_000) + "*"));
             assertThat(verdict(Action.GET_OBJECT, "b" + i + "/" + "k".repeat(1_000)))
                     .isEqualTo(Verdict.ALLOWED);
         }
-        bobs(document("Allow", "s3:*", "arn:aws:s3:::b0/*"));
+        setBobPolicies(document("Allow", "s3:*", "arn:aws:s3:::b0/*"));
         assertThat(verdict(Action.GET_OBJECT, "b0/k")).isEqualTo(Verdict.ALLOWED);
     }
 
@@ -193,7 +193,7 @@ class IdentityPoliciesTest {
                         + "'Condition':{'Bool':{'aws:SecureTransport':'true'}}",
                 "'Effect':'Allow','Action':'s3:*','Resource':'arn:aws:s3:::homes/${aws:username}/*'",
             })
-    void understood(String statement) {
+    void acceptsValidStatement(String statement) {
         String text = ("{ 'Statement' : [{" + statement + "}] }").replace('\'', '"');
         assertThat(IdentityPolicies.check(text))
                 .isEqualTo("{\"Statement\":[{" + statement.replace('\'', '"') + "}]}");
@@ -211,7 +211,7 @@ class IdentityPoliciesTest {
                 "'Effect':'Allow','Action':'s3:*','NotAction':'s3:*','Resource':'*'",
                 "'Effect':'Allow','Action':'s3:*','Resource':'*','Condition':{'Is':{'a':'b'}}",
             })
-    void refused(String statement) {
+    void rejectsInvalidStatement(String statement) {
         String text = ("{'Statement':[{" + statement + "}]}").replace('\'', '"');
         assertThatThrownBy(() -> IdentityPolicies.check(text))
                 .isInstanceOfSatisfying(

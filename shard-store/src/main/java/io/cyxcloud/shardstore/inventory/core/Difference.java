@@ -18,15 +18,15 @@ public sealed interface Difference {
 
     /**
  * A disk has the shard, but the metadata does not count it as stored.
- * @param lastWord GONE if the shard was reported lost, NOT_SEEN if its acknowledgement is pending, or null if the metadata has no record of the chunk on this node
+ * @param recordedState GONE if the shard was reported lost, NOT_SEEN if its acknowledgement is pending, or null if the metadata has no record of the chunk on this node
  */
-    record Uncounted(ShardId shard, ShardStat onDisk, @Nullable ShardState lastWord)
+    record Uncounted(ShardId shard, ShardStat onDisk, @Nullable ShardState recordedState)
             implements Difference {}
 
     /**
  * A disk has the shard, but its size differs from the chunk's shard size.
- * @param counts whether the metadata counts the shard as stored
+ * @param counted whether the metadata counts the shard as stored
  */
-    record Misfit(ShardId shard, ShardStat onDisk, int sizeBytes, boolean counts)
+    record SizeMismatch(ShardId shard, ShardStat onDisk, int sizeBytes, boolean counted)
             implements Difference {}
 }

@@ -60,22 +60,22 @@ public final class PairedInventories implements Iterator<ShardPair> {
                         ? 1
                         : right == null ? -1 : ShardRange.ORDER.compare(left.id(), right.shard());
         @Nullable ShardStat stat = left != null && order <= 0 ? left.stat() : null;
-        @Nullable HeldShard word = order >= 0 ? right : null;
+        @Nullable HeldShard recorded = order >= 0 ? right : null;
         if (order <= 0) {
             onDisk = null;
         }
         if (order >= 0) {
             held = null;
         }
-        ShardId shard = left != null && order <= 0 ? left.id() : id(word);
+        ShardId shard = left != null && order <= 0 ? left.id() : id(recorded);
         last = shard;
-        return new ShardPair(shard, stat, word);
+        return new ShardPair(shard, stat, recorded);
     }
 
-    private static ShardId id(@Nullable HeldShard word) {
-        if (word == null) {
+    private static ShardId id(@Nullable HeldShard recorded) {
+        if (recorded == null) {
             throw new NoSuchElementException();
         }
-        return word.shard();
+        return recorded.shard();
     }
 }

@@ -4,7 +4,7 @@ import io.cyxcloud.events.query.HeldShard;
 import io.cyxcloud.events.state.ShardState;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.shardstore.inventory.core.Difference.Absent;
-import io.cyxcloud.shardstore.inventory.core.Difference.Misfit;
+import io.cyxcloud.shardstore.inventory.core.Difference.SizeMismatch;
 import io.cyxcloud.shardstore.inventory.core.Difference.Uncounted;
 import io.cyxcloud.shardstore.protocol.ShardStat;
 import java.util.Optional;
@@ -24,7 +24,7 @@ public record ShardPair(ShardId shard, @Nullable ShardStat onDisk, @Nullable Hel
             return Optional.empty();
         }
         if (onDisk == null) {
-            return known != null && known.counts()
+            return known != null && known.isExpected()
                     ? Optional.of(new Absent(shard))
                     : Optional.empty();
         }
@@ -32,7 +32,7 @@ public record ShardPair(ShardId shard, @Nullable ShardStat onDisk, @Nullable Hel
             return Optional.of(new Uncounted(shard, onDisk, null));
         }
         if (known.sizeBytes() > 0 && known.sizeBytes() != onDisk.sizeBytes()) {
-            return Optional.of(new Misfit(shard, onDisk, known.sizeBytes(), known.counts()));
+            return Optional.of(new SizeMismatch(shard, onDisk, known.sizeBytes(), known.isExpected()));
         }
         return known.state() == ShardState.STORED
                 ? Optional.empty()

@@ -9,7 +9,7 @@ import io.cyxcloud.events.value.ChunkId;
 import io.cyxcloud.events.value.ShardId;
 import io.cyxcloud.events.value.StreamId;
 import io.cyxcloud.shardstore.inventory.core.Difference.Absent;
-import io.cyxcloud.shardstore.inventory.core.Difference.Misfit;
+import io.cyxcloud.shardstore.inventory.core.Difference.SizeMismatch;
 import io.cyxcloud.shardstore.inventory.core.Difference.Uncounted;
 import io.cyxcloud.shardstore.protocol.ShardPage;
 import io.cyxcloud.shardstore.protocol.ShardStat;
@@ -27,20 +27,20 @@ class ShardPairTest {
     private static final ShardStat STAT = new ShardStat(100, Bytes.copyOf(new byte[32]));
 
     @Test
-    void whatIsCountedAndThereIsNoDifference() {
+    void countedAndPresentShardMatches() {
         assertThat(compare(STAT, held(ShardState.STORED, 100))).isNull();
         assertThat(compare(STAT, held(ShardState.STORED, 0))).as("not placed").isNull();
     }
 
     @Test
-    void whatIsCountedAndNotThereIsAbsent() {
+    void countedButMissingShardIsAbsent() {
         assertThat(compare(null, held(ShardState.STORED, 100))).isEqualTo(new Absent(SHARD));
         assertThat(compare(null, held(ShardState.NOT_SEEN, 100))).as("in flight").isNull();
         assertThat(compare(null, held(ShardState.GONE, 100))).isNull();
     }
 
     @Test
-    void whatIsThereAndNotCountedIsUncounted() {
+    void presentButNotCountedShardIsUncounted() {
         assertThat(compare(STAT, null)).isEqualTo(new Uncounted(SHARD, STAT, null));
         for (ShardState state : List.of(ShardState.NOT_SEEN, ShardState.GONE)) {
             assertThat(compare(STAT, held(state, 100)))
@@ -49,15 +49,15 @@ class ShardPairTest {
     }
 
     @Test
-    void anotherLengthIsAMisfit() {
+    void detectsSizeMismatch() {
         assertThat(compare(STAT, held(ShardState.STORED, 99)))
-                .isEqualTo(new Misfit(SHARD, STAT, 99, true));
+                .isEqualTo(new SizeMismatch(SHARD, STAT, 99, true));
         assertThat(compare(STAT, held(ShardState.GONE, 99)))
-                .isEqualTo(new Misfit(SHARD, STAT, 99, false));
+                .isEqualTo(new SizeMismatch(SHARD, STAT, 99, false));
     }
 
     @Test
-    void ofWhatIsBeingDeletedThereIsNothingToSay() {
+    void ignoresReleasedShards() {
         for (ShardState state : ShardState.values()) {
             HeldShard released = new HeldShard(SHARD, state, true, 100);
             assertThat(compare(STAT, released)).isNull();
@@ -66,7 +66,7 @@ class ShardPairTest {
     }
 
     @Test
-    void inventoriesAreWalkedInStep() {
+    void mergeJoinsInventories() {
         List<ShardPage.Entry> disk = new ArrayList<>();
         for (ShardId id : List.of(shard(1, 0), shard(2, 1), shard(2, 1), shard(4, 0))) {
             disk.add(new ShardPage.Entry(id, STAT)); // One shard is on two disks.

@@ -1,0 +1,196 @@
+package io.cyxcloud.events.query;
+
+import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.state.BucketRow;
+import io.cyxcloud.events.state.EntityRow;
+import io.cyxcloud.events.state.MarkerRow;
+import io.cyxcloud.events.state.ObjectRow;
+import io.cyxcloud.events.state.SettingRow;
+import io.cyxcloud.events.state.UserRow;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.DeletionId;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The response to a {@link MetadataQuery}. A non-null {@code fencedBy} is the deletion attempt that fenced the bucket in this partition, and means that the bucket may no longer exist.
+ */
+public sealed interface MetadataResponse {
+    record BucketResponse(@Nullable BucketRow row) implements MetadataResponse {}
+
+    /**
+ * One page of buckets, sorted by name.
+ * @param truncated whether more buckets match than this page holds
+ * @param totalCount number of buckets of the owner, or of the cluster, regardless of prefix and page
+ */
+    record BucketsResponse(List<BucketRow> rows, boolean truncated, long totalCount)
+            implements MetadataResponse {
+        public BucketsResponse {
+            rows = List.copyOf(rows);
+        }
+    }
+
+    record BucketOutcomeResponse(BucketReply reply) implements MetadataResponse {}
+
+    record UsersResponse(List<UserRow> users) implements MetadataResponse {
+        public UsersResponse {
+            users = List.copyOf(users);
+        }
+    }
+
+    /**
+ * The outcome of an identity command.
+ */
+    sealed interface IdentityCommandResponse extends MetadataResponse {
+        IdentityReply reply();
+    }
+
+    record IdentityOutcomeResponse(IdentityReply.LegacyReply reply) implements IdentityCommandResponse {}
+
+    record EntityOutcomeResponse(IdentityReply.EntityDone reply) implements IdentityCommandResponse {}
+
+    record EntitiesResponse(List<EntityRow> rows) implements MetadataResponse {
+        public EntitiesResponse {
+            rows = List.copyOf(rows);
+        }
+    }
+
+    record SettingResponse(@Nullable SettingRow row) implements MetadataResponse {}
+
+    /**
+ * The result of an object lookup: an object version, a delete marker, or neither.
+ * @param versioned whether the bucket is or was versioned
+ * @param expiry when a lifecycle rule expires the current version; null if never, or if the query specified a version
+ * @param erasedMs for a point-in-time read that finds nothing, the log time of the key's latest later erasure, Unix ms; otherwise 0
+ * @param latestTags for a point-in-time read, the latest tags of the version found and the tags of the key's current object, where they differ from the row's; otherwise empty
+ */
+    record ObjectResponse(
+            @Nullable ObjectRow row,
+            @Nullable DeletionId fencedBy,
+            @Nullable MarkerRow marker,
+            boolean versioned,
+            @Nullable Expiry expiry,
+            long erasedMs,
+            List<Map<String, String>> latestTags)
+            implements MetadataResponse {
+        public ObjectResponse {
+            latestTags = List.copyOf(latestTags);
+        }
+
+        /**
+ * Creates the response to a read of the current state.
+ */
+        public ObjectResponse(
+                @Nullable ObjectRow row,
+                @Nullable DeletionId fencedBy,
+                @Nullable MarkerRow marker,
+                boolean versioned,
+                @Nullable Expiry expiry) {
+            this(row, fencedBy, marker, versioned, expiry, 0, List.of());
+        }
+    }
+
+    record VersionPageResponse(VersionPage page, @Nullable DeletionId fencedBy)
+            implements MetadataResponse {}
+
+    record ObjectPageResponse(ObjectPage page, @Nullable DeletionId fencedBy)
+            implements MetadataResponse {}
+
+    record PartsResponse(@Nullable PartPage page, @Nullable DeletionId fencedBy)
+            implements MetadataResponse {}
+
+    record UploadPageResponse(UploadPage page, @Nullable DeletionId fencedBy)
+            implements MetadataResponse {}
+
+    record ObjectOutcomeResponse(ObjectReply reply) implements MetadataResponse {}
+
+    record ChunksResponse(List<ChunkLocation> chunks) implements MetadataResponse {
+        public ChunksResponse {
+            chunks = List.copyOf(chunks);
+        }
+    }
+
+    /**
+ * One page of the shards that the metadata records for a node.
+ * @param shards the shards, sorted by stream id (as unsigned bytes), chunk index and shard index
+ * @param next first chunk of the next page; null on the last page
+ */
+    record HeldShardsResponse(List<HeldShard> shards, @Nullable ChunkId next)
+            implements MetadataResponse {
+        public HeldShardsResponse {
+            shards = List.copyOf(shards);
+        }
+    }
+
+    record DigestResponse(PartitionDigest digest) implements MetadataResponse {}
+
+    /**
+ * The chunk counts of a partition, grouped by health.
+ * @param ageMs time since counting started, in ms; each chunk was counted at some point since then
+ */
+    record ChunkCountsResponse(List<ChunkCount> counts, long ageMs) implements MetadataResponse {
+        public ChunkCountsResponse {
+            counts = List.copyOf(counts);
+        }
+    }
+
+    /**
+ * The object counts of a partition, grouped by bucket.
+ * @param ageMs time since counting started, in ms
+ */
+    record ObjectCountsResponse(List<ObjectCount> counts, long ageMs) implements MetadataResponse {
+        public ObjectCountsResponse {
+            counts = List.copyOf(counts);
+        }
+    }
+
+    /** The active alerts of a partition, at most one of each kind. */
+    record AlertsResponse(List<Alert> alerts) implements MetadataResponse {
+        public AlertsResponse {
+            alerts = List.copyOf(alerts);
+        }
+    }
+
+    record StoredSizeResponse(StoredSize size) implements MetadataResponse {}
+
+    record OwnersResponse(List<OwnedPartition> owners) implements MetadataResponse {
+        public OwnersResponse {
+            owners = List.copyOf(owners);
+        }
+    }
+
+    /**
+ * The history that a partition retains.
+ * @param logMs current log time of the partition, Unix ms
+ * @param historyWindowMs how long superseded versions stay readable unless history is trimmed, in ms
+ * @param fromMs earliest readable point in time, Unix ms
+ */
+    record HistoryResponse(long logMs, long historyWindowMs, long fromMs) implements MetadataResponse {}
+
+    /**
+ * The requested point in time is older than the retained history.
+ * @param fromMs earliest readable point in time, Unix ms
+ */
+    record OutOfHistoryResponse(long fromMs) implements MetadataResponse {}
+
+    /**
+ * This instance does not currently serve the partition. The client should look up the owners again.
+ */
+    record NotOwnerResponse(int partition) implements MetadataResponse {}
+
+    /**
+ * The query could not be served in time.
+ */
+    record UnavailableResponse(String detail) implements MetadataResponse {}
+
+    /**
+ * The command was decided, but this instance no longer knows the outcome.
+ */
+    record OutcomeUnknownResponse(String detail) implements MetadataResponse {}
+
+    /**
+ * The query is invalid.
+ */
+    record InvalidQueryResponse(String detail) implements MetadataResponse {}
+}

@@ -1,0 +1,7 @@
+package io.cyxcloud.events.state;
+
+/**
+ * Maps an access key to its user.
+ * @param user name of the user that owns the key
+ */
+public record AccessKeyOwnerRow(String user) {}

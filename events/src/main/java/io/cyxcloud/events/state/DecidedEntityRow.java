@@ -1,8 +1,0 @@
-package io.cyxcloud.events.state;
-
-import io.cyxcloud.events.query.IdentityReply.EntityDone;
-
-/**
- * The stored outcome of a successful command about policies, groups or roles.
- */
-public record DecidedEntityRow(EntityDone reply) implements DecisionRow {}

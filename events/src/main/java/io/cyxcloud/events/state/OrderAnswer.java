@@ -1,9 +1,0 @@
-package io.cyxcloud.events.state;
-
-import io.cyxcloud.events.value.CommandId;
-
-/**
- * The stored outcome of an admin command.
- * @param refusal reason for rejecting the command; empty if it was executed
- */
-public record OrderAnswer(CommandId commandId, String refusal) {}

@@ -1,0 +1,47 @@
+package io.cyxcloud.infra.roles;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Closes resources in reverse order of registration. A failure to close one does not affect the others.
+ */
+final class CloseableStack implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(CloseableStack.class);
+
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+
+    synchronized <T extends AutoCloseable> T add(T resource) {
+        opened.push(resource);
+        return resource;
+    }
+
+    @Override
+    public void close() {
+        // An interrupted startup must still release its resources.
+        boolean interrupted = Thread.interrupted();
+        closeAll();
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void closeAll() {
+        while (true) {
+            AutoCloseable last;
+            synchronized (this) {
+                last = opened.poll();
+            }
+            if (last == null) {
+                return;
+            }
+            try {
+                last.close();
+            } catch (Exception e) {
+                LOG.warn("failed to close {}", last, e);
+            }
+        }
+    }
+}

@@ -1,0 +1,26 @@
+package io.cyxcloud.infra.wiring;
+
+import io.cyxcloud.events.query.MetadataResponse.HeldShardsResponse;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.placement.client.Metadata;
+import io.cyxcloud.shardstore.inventory.MetadataInventory;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists the shards that the metadata service records for one node. Thread-safe.
+ * @param metadata supplies the current metadata client
+ */
+public record MetadataShardSource(Supplier<Metadata> metadata, NodeId node)
+        implements MetadataInventory.Source {
+    @Override
+    public int partitions() {
+        return metadata.get().chunkPartitions();
+    }
+
+    @Override
+    public HeldShardsResponse held(int partition, @Nullable ChunkId from, int chunksMax) {
+        return metadata.get().shardsOnNode(partition, node, from, chunksMax);
+    }
+}

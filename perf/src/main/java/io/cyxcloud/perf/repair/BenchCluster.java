@@ -1,0 +1,208 @@
+package io.cyxcloud.perf.repair;
+
+import io.cyxcloud.events.chunk.ChunkLocation;
+import io.cyxcloud.events.chunk.PlacementEvent.ChunkPlaced;
+import io.cyxcloud.events.log.EventTail;
+import io.cyxcloud.events.log.KafkaAccess;
+import io.cyxcloud.events.topic.Topics;
+import io.cyxcloud.events.value.ChunkId;
+import io.cyxcloud.events.value.ClusterMap;
+import io.cyxcloud.events.value.NodeHealth;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.infra.CyxCloud;
+import io.cyxcloud.infra.broker.BrokerLink;
+import io.cyxcloud.infra.config.ConfigLoader;
+import io.cyxcloud.infra.config.CyxConfig;
+import io.cyxcloud.infra.dev.DevCluster;
+import io.cyxcloud.infra.roles.ProcessContext;
+import io.cyxcloud.infra.s3client.Credentials;
+import io.cyxcloud.infra.status.ClusterStatusReader;
+import io.cyxcloud.infra.status.core.RedundancySummary;
+import io.cyxcloud.infra.wiring.PlacedChunkDirectory;
+import io.cyxcloud.ingest.ChunkDirectory;
+import io.cyxcloud.perf.s3.StoredObjects;
+import io.cyxcloud.shardstore.client.ShardClient;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A complete cluster for benchmarks, with every role except the broker in this process. Not thread-safe.
+ */
+final class BenchCluster implements AutoCloseable {
+    private static final String ORIGIN = "bench";
+    private static final String REPAIR = "repair";
+    private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+    private final DevCluster cluster;
+    private final CyxConfig config;
+    private final ProcessContext context;
+    private final ClusterStatusReader statusReader;
+
+    private BenchCluster(DevCluster cluster) throws InterruptedException {
+        this.cluster = cluster;
+        this.config = cluster.configuration(REPAIR).load();
+        this.context = ProcessContext.connect(config, true, _ -> {});
+        this.statusReader = ClusterStatusReader.open(config, COUNT_TIMEOUT);
+    }
+
+    /**
+ * Starts the cluster in an empty directory and returns once it accepts writes.
+ */
+    static BenchCluster start(Path directory, Map<String, String> settings, Consumer<String> report)
+            throws Exception {
+        ConfigLoader loader = new ConfigLoader();
+        loader.set("dev.dataDir", directory.toString(), ORIGIN).set("dev.console", "false", ORIGIN);
+        for (String port :
+                List.of(
+                        "broker.port",
+                        "broker.controllerPort",
+                        "placement.port",
+                        "gateway.port",
+                        "dev.nodePort")) {
+            loader.set(port, "0", ORIGIN);
+        }
+        settings.forEach((key, value) -> loader.set(key, value, ORIGIN));
+        DevCluster cluster = DevCluster.prepare(loader, report);
+        try {
+            cluster.start();
+            return new BenchCluster(cluster);
+        } catch (Exception e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    DevCluster roles() {
+        return cluster;
+    }
+
+    KafkaAccess kafka() {
+        return BrokerLink.access(config.kafka());
+    }
+
+    ClusterMap map() {
+        return context.cluster().map();
+    }
+
+    ChunkDirectory directory() {
+        return new PlacedChunkDirectory(context.cluster(), context.metadata(config));
+    }
+
+    /**
+ * Creates a shard client, which the caller must close.
+ */
+    ShardClient shardClient() throws IOException {
+        return context.shardClient(config);
+    }
+
+    /**
+ * Creates a client of the cluster's gateway.
+ */
+    StoredObjects objects(int sizeBytes) {
+        return new StoredObjects(
+                URI.create("http://127.0.0.1:" + cluster.ports().gateway()),
+                new Credentials(cluster.credentials().accessKey(), cluster.credentials().secret()),
+                sizeBytes);
+    }
+
+    /**
+ * Returns the locations of all chunks ever placed.
+ */
+    List<ChunkLocation> chunks() {
+        Set<ChunkId> placed = new LinkedHashSet<>();
+        EventTail<?> tail = new EventTail<>(kafka(), Topics.PLACEMENTS, EventTail.From.BEGINNING);
+        try {
+            tail.drain((_, _, event) -> {
+                if (event instanceof ChunkPlaced chunk) {
+                    placed.add(chunk.chunk());
+                }
+            });
+        } finally {
+            tail.closeIdle();
+        }
+        ChunkDirectory directory = directory();
+        List<ChunkLocation> found = new ArrayList<>();
+        placed.forEach(chunk -> found.addAll(directory.locate(chunk.stream(), chunk.index(), 1)));
+        return found;
+    }
+
+    /**
+ * Waits until the cluster has marked the node as failed.
+ */
+    void awaitFailed(String node) throws InterruptedException {
+        await(() -> hasFailed(new NodeId(node)));
+    }
+
+    boolean hasFailed(NodeId node) {
+        return map().node(node).filter(n -> n.health() != NodeHealth.FAILED).isEmpty();
+    }
+
+    void awaitHealthy(int count) throws InterruptedException {
+        await(() -> map().healthyCount() == count);
+    }
+
+    /**
+ * Waits until exactly this many chunks are degraded.
+ */
+    void awaitDegraded(long count) throws InterruptedException {
+        AtomicReference<@Nullable RedundancySummary> last = new AtomicReference<>();
+        try {
+            await(() -> {
+                RedundancySummary redundancy = statusReader.read().redundancy();
+                last.set(redundancy);
+                return redundancy != null
+                        && redundancy.degradedCount() == count
+                        && redundancy.settlingCount() == 0;
+            });
+        } catch (IllegalStateException e) {
+            throw new IllegalStateException(
+                    "expected %d degraded chunks, but found: %s".formatted(count, last), e);
+        }
+    }
+
+    /**
+ * Runs {@code cyxcloud rebalance} with {@code pause} or {@code resume}.
+ */
+    void rebalance(String subcommand) {
+        int exit =
+                CyxCloud.commandLine()
+                        .execute(
+                                "rebalance",
+                                subcommand,
+                                "--bootstrap",
+                                config.kafka().bootstrapServers());
+        if (exit != 0) {
+            throw new IllegalStateException("rebalance " + subcommand + " exited with code " + exit);
+        }
+    }
+
+    static void await(BooleanSupplier condition) throws InterruptedException {
+        long endNs = System.nanoTime() + WAIT_TIMEOUT.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - endNs > 0) {
+                throw new IllegalStateException("condition not met within " + WAIT_TIMEOUT);
+            }
+            Thread.sleep(POLL_INTERVAL);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        statusReader.close();
+        context.close();
+        cluster.close();
+    }
+}

@@ -1,0 +1,46 @@
+package io.cyxcloud.perf.s3;
+
+import io.cyxcloud.perf.measure.LatencyHistogram;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * One worker's latencies and error counts. Only that worker writes them; read them after it has exited.
+ */
+final class OperationStats {
+    /**
+ * Bounds memory if a server returns arbitrary error codes.
+ */
+    private static final int ERROR_KINDS_MAX = 32;
+
+    private final LatencyHistogram puts = new LatencyHistogram();
+    private final LatencyHistogram gets = new LatencyHistogram();
+    private final SortedMap<String, Long> errors = new TreeMap<>();
+
+    void success(boolean get, long durationNs) {
+        (get ? gets : puts).record(durationNs);
+    }
+
+    void error(String kind) {
+        boolean known = errors.containsKey(kind) || errors.size() < ERROR_KINDS_MAX;
+        errors.merge(known ? kind : "other", 1L, Long::sum);
+    }
+
+    void add(OperationStats other) {
+        puts.add(other.puts);
+        gets.add(other.gets);
+        other.errors.forEach((kind, count) -> errors.merge(kind, count, Long::sum));
+    }
+
+    LatencyHistogram puts() {
+        return puts;
+    }
+
+    LatencyHistogram gets() {
+        return gets;
+    }
+
+    SortedMap<String, Long> errors() {
+        return errors;
+    }
+}

@@ -1,0 +1,30 @@
+package io.cyxcloud.placement.streams;
+
+import io.cyxcloud.events.query.ChunkCount;
+import io.cyxcloud.placement.core.chunk.ChunkTally;
+import io.cyxcloud.placement.core.chunk.UnavailableNodes;
+import java.util.List;
+import java.util.function.Supplier;
+import org.apache.kafka.common.utils.Bytes;
+
+/**
+ * Counts chunk rows by health. Each row is evaluated against the nodes that are unavailable when it is visited.
+ */
+final class ChunkRowCounter implements CachedRowCounter.Tally<List<ChunkCount>> {
+    private final ChunkTally tally = new ChunkTally();
+    private final Supplier<UnavailableNodes> unavailable;
+
+    ChunkRowCounter(Supplier<UnavailableNodes> unavailable) {
+        this.unavailable = unavailable;
+    }
+
+    @Override
+    public void add(Bytes key, byte[] row) {
+        tally.add(ChunkView.CHUNK.decode(row), unavailable.get());
+    }
+
+    @Override
+    public List<ChunkCount> counts() {
+        return tally.counts();
+    }
+}

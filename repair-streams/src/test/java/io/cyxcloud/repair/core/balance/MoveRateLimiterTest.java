@@ -1,0 +1,84 @@
+package io.cyxcloud.repair.core.balance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.value.NodeHealth;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.NodeInfo;
+import io.cyxcloud.events.value.NodeLocation;
+import io.cyxcloud.repair.core.pace.BackgroundThrottle;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class MoveRateLimiterTest {
+    private static final NodeId NODE = new NodeId("n1");
+    private static final NodeInfo SOURCE = node(NODE);
+    private static final NodeInfo TARGET = node(new NodeId("n3"));
+    private static final int HOUR_S = 3_600;
+    private static final int STEPS_PER_SECOND = 5;
+    private static final long BYTES_PER_HOUR = 10_000_000_000L;
+
+    private static NodeInfo node(NodeId id) {
+        return new NodeInfo(
+                id,
+                new NodeLocation("dc1", "r1"),
+                new NodeEndpoint("localhost", 1),
+                1,
+                NodeHealth.HEALTHY);
+    }
+
+    /**
+ * Checks every one-hour window of five hours, at one-minute offsets, with random shard sizes.
+ */
+    @Test
+    void busyNodeStaysWithinTenPercentOfItsRateLimit() {
+        long seed = Long.getLong("seed", System.nanoTime());
+        Random random = new Random(seed);
+        MoveRateLimiter rateLimiter = new MoveRateLimiter(BYTES_PER_HOUR, BYTES_PER_HOUR);
+        int hour = HOUR_S * STEPS_PER_SECOND;
+        long[] movedBytes = new long[5 * hour + 1]; // cumulative, by step
+        long nowMs = 1_700_000_000_000L;
+        rateLimiter.advance(nowMs, BackgroundThrottle.FULL);
+        for (int step = 0; step < 5 * hour; step++) {
+            nowMs += 100 + random.nextInt(200); // steps are irregular
+            rateLimiter.advance(nowMs, BackgroundThrottle.FULL);
+            movedBytes[step + 1] = movedBytes[step];
+            while (rateLimiter.permits(NODE)) {
+                long bytes = 1L + random.nextInt(6 << 20);
+                rateLimiter.consume(SOURCE, TARGET, bytes);
+                movedBytes[step + 1] += bytes;
+            }
+        }
+        for (int from = 0; from <= 4 * hour; from += 60 * STEPS_PER_SECOND) {
+            assertThat((double) (movedBytes[from + hour] - movedBytes[from]) / BYTES_PER_HOUR)
+                    .as("-Dseed=" + seed + " from step " + from)
+                    .isBetween(0.9, 1.1);
+        }
+    }
+
+    @Test
+    void idleNodeAccumulatesOnlyOneBurst() {
+        MoveRateLimiter rateLimiter = new MoveRateLimiter(3_600_000, 3_600_000);
+        rateLimiter.advance(100L * HOUR_S * 1_000, BackgroundThrottle.FULL);
+        int count = 0;
+        for (; rateLimiter.permits(NODE); count++) {
+            rateLimiter.consume(SOURCE, TARGET, 100);
+        }
+        assertThat(count).as("half a second of its budget").isEqualTo(5);
+        rateLimiter.advance(100L * HOUR_S * 1_000 - 5_000, BackgroundThrottle.FULL);
+        assertThat(rateLimiter.permits(NODE)).as("a clock that goes back").isFalse();
+        assertThat(rateLimiter.permits(new NodeId("n2"))).isTrue();
+    }
+
+    @Test
+    void oversizedShardIsRepaidBeforeNextMove() {
+        MoveRateLimiter rateLimiter = new MoveRateLimiter(3_600_000, 3_600_000);
+        rateLimiter.advance(1, BackgroundThrottle.FULL);
+        rateLimiter.consume(SOURCE, TARGET, 7_200_000);
+        rateLimiter.advance(1 + 7_100_000, BackgroundThrottle.FULL);
+        assertThat(rateLimiter.permits(NODE)).isFalse();
+        rateLimiter.advance(1 + 7_200_000, BackgroundThrottle.FULL);
+        assertThat(rateLimiter.permits(NODE)).isTrue();
+    }
+}

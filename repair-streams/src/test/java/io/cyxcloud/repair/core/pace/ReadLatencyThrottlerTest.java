@@ -1,0 +1,138 @@
+package io.cyxcloud.repair.core.pace;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cyxcloud.events.node.Heartbeat;
+import io.cyxcloud.events.value.NodeEndpoint;
+import io.cyxcloud.events.value.NodeId;
+import io.cyxcloud.events.value.NodeLocation;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Simulates nodes whose noisy read latency rises with the budget fraction that background work uses.
+ */
+class ReadLatencyThrottlerTest {
+    private static final int NODES = 14;
+    private static final long BASELINE_US = 4_000;
+    private static final int MINUTE_S = 60;
+
+    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final Random random = new Random(seed);
+    private final ReadLatencyThrottler foreground = new ReadLatencyThrottler(ThrottleLimits.DEFAULT);
+    private long nowMs = 1_700_000_000_000L;
+
+    /**
+ * Mean read latency and mean throttle fraction over a period.
+ */
+    private record Measurement(double us, double fraction) {}
+
+    /**
+ * Simulates a period of heartbeats.
+ * @param reads reads per node and second
+ * @param rise relative latency increase at the full budget; 1 doubles the latency
+ */
+    private Measurement simulate(int seconds, int reads, double rise) {
+        return simulate(seconds, reads, rise, 1);
+    }
+
+    private Measurement simulate(int seconds, int reads, double rise, double factorOfFirst) {
+        double us = 0;
+        double fraction = 0;
+        for (int second = 0; second < seconds; second++) {
+            nowMs += 1_000;
+            for (int node = 0; node < NODES; node++) {
+                BackgroundThrottle throttle = foreground.throttle();
+                double noise = Math.exp(random.nextGaussian() * 0.3 - 0.045);
+                double latencyUs =
+                        BASELINE_US * (1 + rise * throttle.ofCluster()) * (node == 0 ? factorOfFirst : 1);
+                us += latencyUs;
+                foreground.onHeartbeat(heartbeat(node, reads, (long) (latencyUs * noise)), nowMs);
+            }
+            fraction += foreground.throttle().ofCluster();
+        }
+        return new Measurement(us / seconds / NODES, fraction / seconds);
+    }
+
+    private Heartbeat heartbeat(int node, long reads, long p99Us) {
+        return new Heartbeat(
+                new NodeId("n" + node),
+                new NodeLocation("dc", "r"),
+                new NodeEndpoint("localhost", 1),
+                1,
+                0,
+                0,
+                1,
+                1,
+                "",
+                "test",
+                nowMs,
+                "",
+                0,
+                0,
+                0,
+                0,
+                0,
+                reads,
+                p99Us,
+                0,
+                -1);
+    }
+
+    @Test
+    void throttlesWorkUntilReadLatencyIsNearBaseline() {
+        simulate(2 * MINUTE_S, 100, 0);
+        simulate(MINUTE_S, 100, 1);
+        Measurement measured = simulate(5 * MINUTE_S, 100, 1);
+        assertThat(measured.us() / BASELINE_US).as("-Dseed=" + seed).isLessThan(1.3);
+        assertThat(measured.fraction()).as("-Dseed=" + seed).isBetween(0.125, 0.35);
+    }
+
+    @Test
+    void harmlessWorkUsesItsFullBudget() {
+        simulate(2 * MINUTE_S, 100, 0);
+        Measurement measured = simulate(15 * MINUTE_S, 100, 0.02);
+        assertThat(measured.fraction()).as("-Dseed=" + seed).isGreaterThan(0.9);
+    }
+
+    @Test
+    void doesNotThrottleWithoutReads() {
+        simulate(2 * MINUTE_S, 100, 0);
+        assertThat(simulate(MINUTE_S, 100, 20).fraction()).isLessThan(0.6);
+        simulate(10, 0, 20);
+        assertThat(foreground.throttle()).isEqualTo(BackgroundThrottle.FULL);
+    }
+
+    @Test
+    void neverThrottlesBelowTheFloor() {
+        simulate(2 * MINUTE_S, 100, 0);
+        simulate(2 * MINUTE_S, 100, 1_000);
+        assertThat(foreground.throttle().ofCluster()).isEqualTo(ThrottleLimits.DEFAULT.floor());
+    }
+
+    @Test
+    void lastingLoadBecomesBaselineAfterTenMinutes() {
+        simulate(2 * MINUTE_S, 100, 0);
+        for (int minute = 0; minute < 12; minute++) {
+            for (int second = 0; second < MINUTE_S; second++) {
+                nowMs += 1_000;
+                for (int node = 0; node < NODES; node++) {
+                    foreground.onHeartbeat(heartbeat(node, 100, 3 * BASELINE_US), nowMs);
+                }
+            }
+            if (minute == 5) {
+                assertThat(foreground.throttle().ofCluster()).isEqualTo(ThrottleLimits.DEFAULT.floor());
+            }
+        }
+        assertThat(foreground.throttle().ofCluster()).isEqualTo(1);
+    }
+
+    @Test
+    void throttlesOnlyTheSlowNode() {
+        simulate(2 * MINUTE_S, 100, 0);
+        simulate(MINUTE_S, 100, 0, 2.9);
+        BackgroundThrottle throttle = foreground.throttle();
+        assertThat(throttle.of(new NodeId("n0"))).isLessThan(0.2);
+        assertThat(throttle.of(new NodeId("n5"))).as("-Dseed=" + seed).isGreaterThan(0.5);
+    }
+}

@@ -1,0 +1,53 @@
+package io.cyxcloud.s3.iam;
+
+import io.cyxcloud.events.identity.Entity;
+import io.cyxcloud.events.state.EntityRow;
+import io.cyxcloud.s3.core.Credential;
+import io.cyxcloud.s3.core.XmlWriter;
+import io.cyxcloud.s3.core.policy.IdentityPolicies;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The role parameters of an AssumeRole request.
+ * @param session the session name
+ * @param policy the session policy as JSON; empty if the session has all of the role's permissions
+ */
+record AssumeRoleRequest(String arn, String id, String name, String session, String policy) {
+    private static final int POLICY_CHARS_MAX = 2_048;
+    private static final Pattern ROLE =
+            Pattern.compile("arn:aws:iam::([0-9a-f]{64}):role/([A-Za-z0-9+=,.@_-]{1,64})");
+    private static final Pattern SESSION = Pattern.compile("[A-Za-z0-9+=,.@_-]{2,64}");
+
+    static AssumeRoleRequest of(IamForm form) {
+        String arn = form.required("RoleArn");
+        String session = form.required("RoleSessionName");
+        Matcher matcher = ROLE.matcher(arn);
+        if (!matcher.matches() || !SESSION.matcher(session).matches()) {
+            throw IamError.VALIDATION_ERROR.failure(
+                    "RoleArn must be the ARN that GetRole returns, and RoleSessionName must have 2 to 64 letters, digits or any of +=,.@_-");
+        }
+        String policy = form.first("Policy");
+        String sessionPolicy = policy == null ? "" : IdentityPolicies.check(policy);
+        if (sessionPolicy.length() > POLICY_CHARS_MAX) {
+            throw IamError.PACKED_POLICY_TOO_LARGE.failure(
+                    "A session policy can have at most %d characters".formatted(POLICY_CHARS_MAX));
+        }
+        return new AssumeRoleRequest(arn, matcher.group(1), matcher.group(2), session, sessionPolicy);
+    }
+
+    /**
+ * Returns the role if both its name and its id match.
+ */
+    Optional<EntityRow> find(IamDirectory directory) {
+        return directory.entity(Entity.role(name)).filter(row -> row.id().equals(id));
+    }
+
+    void write(XmlWriter out) {
+        out.open("AssumedRoleUser")
+                .text("AssumedRoleId", id + ":" + session)
+                .text("Arn", Credential.arn(id, name, session))
+                .close();
+    }
+}

@@ -1,0 +1,13 @@
+package io.cyxcloud.shardstore.disk;
+
+/**
+ * Limits the I/O rate of background work.
+ */
+@FunctionalInterface
+interface MaintenanceThrottle {
+    /**
+ * Charges completed work against the budget and sleeps for the corresponding time.
+ * @return false if the work should stop
+ */
+    boolean charge(long bytes);
+}
